@@ -23,7 +23,7 @@ const backupChunk = 64 << 10
 func (s *Server) backup(w http.ResponseWriter, _ *http.Request, who *caller) {
 	b, err := s.cfg.Backup()
 	if err != nil {
-		s.log.Warn("no backup made", who.attrs("err", err)...)
+		s.log.Warn("backup failed", who.attrs("err", err)...)
 		writeProblem(w, &Problem{Code: CodeBusy, Detail: err.Error(), RetryAfter: retryAfter})
 		return
 	}
@@ -32,7 +32,7 @@ func (s *Server) backup(w http.ResponseWriter, _ *http.Request, who *caller) {
 	w.Header().Set("Content-Length", strconv.FormatInt(b.Size, 10))
 	w.Header().Set("Content-Disposition", `attachment; filename="`+b.Name+`"`)
 	if err := send(w, b.Body); err != nil {
-		s.log.Warn("a backup was not sent to its end", who.attrs("err", err)...)
+		s.log.Warn("backup download interrupted", who.attrs("err", err)...)
 		return // fewer bytes than promised: the server closes the connection
 	}
 	s.log.Info("backup sent", who.attrs("name", b.Name, "bytes", b.Size)...)

@@ -127,7 +127,7 @@ func TestChangesAreAudited(t *testing.T) {
 		},
 		{
 			func() { ask(h, "POST", "/v1/keys/rotate", "", bearer(operateToken)) },
-			[]string{`"msg":"proof keys changed"`, `"change":"rotate"`, `"by":"token"`, `"status":200`, `"applied_index":4711`},
+			[]string{`"msg":"cookie signing keys changed"`, `"change":"rotate"`, `"by":"token"`, `"status":200`, `"applied_index":4711`},
 		},
 		{
 			func() { ask(h, "PUT", "/v1/limits", `{"max_active":3}`, bearer(readToken)) },

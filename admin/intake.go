@@ -136,12 +136,12 @@ func (c *intakeCalls) send(w http.ResponseWriter, _ *http.Request, who *caller, 
 			continue
 		}
 		if err := flush(); err != nil {
-			room.log.Warn("an export was not sent to its end", who.attrs("err", err)...)
+			room.log.Warn("export interrupted", who.attrs("err", err)...)
 			return
 		}
 	}
 	if err := flush(); err != nil {
-		room.log.Warn("an export was not sent to its end", who.attrs("err", err)...)
+		room.log.Warn("export interrupted", who.attrs("err", err)...)
 		return
 	}
 	room.log.Info("visitors exported", who.attrs("rows", rows)...)

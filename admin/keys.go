@@ -65,6 +65,6 @@ func (c keyCalls) change(w http.ResponseWriter, r *http.Request, who *caller, wh
 		notChanged(w, c.Logger, "proof keys", attrs, err)
 		return
 	}
-	c.Logger.Info("proof keys changed", append(attrs, "status", http.StatusOK, "applied_index", c.Status().AppliedIndex)...)
+	c.Logger.Info("cookie signing keys changed", append(attrs, "status", http.StatusOK, "applied_index", c.Status().AppliedIndex)...)
 	c.list(w, r, who)
 }

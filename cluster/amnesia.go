@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"log/slog"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -176,6 +177,9 @@ func (t guardedTransport) filter(ctx context.Context) {
 
 const recallEvery = 100 * time.Millisecond
 
+// startGrace is how far apart the nodes of a new cluster may start without a warning in the log.
+const startGrace = 30 * time.Second
+
 // recall asks the other voters until the guard can be lifted, or ctx ends.
 func (g *amnesiaGuard) recall(ctx context.Context) {
 	n := g.node
@@ -183,7 +187,7 @@ func (g *amnesiaGuard) recall(ctx context.Context) {
 	defer tick.Stop()
 	begun := time.Now()
 	var leader about // the first answer of the newest leader's term
-	for said := ""; ; {
+	for said, saidAt := "", slog.LevelInfo; ; {
 		own, err := n.membership.about()
 		if err != nil {
 			return // the store has ended the node
@@ -204,7 +208,7 @@ func (g *amnesiaGuard) recall(ctx context.Context) {
 			if n.store.Set(keyForgotten, remembered) == nil {
 				g.lifted.Store(true)
 				n.notePeers()
-				n.log.Info("a new cluster: a majority has never had a leader")
+				n.log.Info("bootstrapping a new cluster")
 			}
 			return
 		}
@@ -223,13 +227,17 @@ func (g *amnesiaGuard) recall(ctx context.Context) {
 			if remember(n.store, max(g.from.Load(), n.store.Term())) == nil {
 				g.lifted.Store(true)
 				n.notePeers()
-				n.log.Info("this node holds what the others hold and votes from now on", "term", n.store.Term(), "index", leader.last)
+				n.log.Info("this node has caught up and votes from now on", "term", n.store.Term(), "index", leader.last)
 			}
 			return
 		}
-		if line := cmp.Or(waits, g.waitsFor(answers)); line != said {
-			said = line
-			n.log.Warn("the data directory was empty: this node does not vote yet", "dir", n.cfg.DataDir, "waits_for", line)
+		level := slog.LevelInfo
+		if time.Since(begun) > startGrace {
+			level = slog.LevelWarn
+		}
+		if reason := cmp.Or(waits, g.waitsFor(answers)); reason != said || level != saidAt {
+			said, saidAt = reason, level
+			n.log.Log(ctx, level, "empty data directory: this node does not vote yet", "dir", n.cfg.DataDir, "reason", reason)
 		}
 		select {
 		case <-tick.C:
@@ -275,7 +283,7 @@ func (g *amnesiaGuard) settleIn(ctx context.Context) {
 		// Join logs the reason for a node that is outside.
 		if !said && !n.membership.outside() && time.Since(begun) > staleContact {
 			said = true
-			n.log.Warn("the data directory was empty once, and no leader has this node as a member without a vote: it takes no part. Remove the member, empty the directory, and start it again",
+			n.log.Warn("this node has lost its data and is still listed as a voter: remove the member, empty the directory, and start it again",
 				"dir", n.cfg.DataDir)
 		}
 		if header := g.heard.Load(); header != nil && g.from.Load() == 0 {
@@ -367,7 +375,7 @@ func (g *amnesiaGuard) voteHold() time.Duration {
 func (g *amnesiaGuard) waitsFor(answers map[string]about) string {
 	n := g.node
 	if g.from.Load() != 0 {
-		return "what the leader holds"
+		return "catching up with the leader"
 	}
 	var missing []string
 	for _, p := range n.cfg.Peers {
@@ -375,5 +383,5 @@ func (g *amnesiaGuard) waitsFor(answers map[string]about) string {
 			missing = append(missing, p.ID)
 		}
 	}
-	return "an answer of nodes that remember: " + strings.Join(missing, ", ")
+	return "waiting for peers: " + strings.Join(missing, ", ")
 }

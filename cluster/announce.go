@@ -50,11 +50,11 @@ func (l *leadership) announce(ctx context.Context) {
 			for _, c := range s.commands {
 				switch room := names(s.room); c.Kind {
 				case queue.KindMoment:
-					n.log.Info("a mode or a message has come to its end", "room", room)
+					n.log.Info("a timed mode or message has expired", "room", room)
 				case queue.KindDown:
-					n.log.Info("no node reaches the site of a room: its line stands still", "room", room)
+					n.log.Info("no node reaches the origin of a room: admissions are paused", "room", room)
 				case queue.KindUp:
-					n.log.Info("the site of a room is back", "room", room)
+					n.log.Info("the origin of a room is back", "room", room)
 				}
 			}
 		}

@@ -159,7 +159,7 @@ func (c *configurator) propose(ctx context.Context, o *order, change DocumentCha
 		return 0, answer.refused
 	}
 	d := c.Document()
-	n.log.Info("a document is in force", "serial", d.Serial, "hash", d.Hash, "rooms", len(d.Rooms), "index", answer.index)
+	n.log.Info("configuration committed", "serial", d.Serial, "hash", d.Hash, "rooms", len(d.Rooms), "index", answer.index)
 	n.notices.send(term, answer.index)
 	n.Spread(ctx, answer.index)
 	return answer.index, nil

@@ -92,11 +92,11 @@ const called = 2 * pingEvery
 func (g *amnesiaGuard) found(begun time.Time, answers map[string]about) (waits string, err error) {
 	n := g.node
 	if by := g.sought.Load(); by != nil {
-		return fmt.Sprintf("the other nodes of its cluster: one connects from %s, so there is a cluster that has this node as a member. "+
+		return fmt.Sprintf("a peer connects from %s, so there is a cluster that has this node as a member. "+
 			"To begin another one, stop all nodes of the old one, and start this node again", *by), nil
 	}
 	if (n.cfg.Agreed || len(answers) < len(n.cfg.Peers)-1) && time.Since(begun) < called {
-		return "a word from a cluster that it may have forgotten", nil
+		return "checking whether peers already have a cluster", nil
 	}
 	if !n.cfg.Agreed {
 		return "", nil // the first entry was written before Raft started
@@ -112,19 +112,19 @@ func (g *amnesiaGuard) found(begun time.Time, answers map[string]about) (waits s
 		}
 	}
 	if len(differ) > 0 {
-		waits = fmt.Sprintf("the same peers on %s, where they differ from those of this node: %s", strings.Join(differ, ", "), strings.ReplaceAll(peersText(n.cfg.Peers), "\n", " "))
+		waits = fmt.Sprintf("waiting for the same peers on %s, where they differ from those of this node: %s", strings.Join(differ, ", "), strings.ReplaceAll(peersText(n.cfg.Peers), "\n", " "))
 		if g.differs.IsZero() {
 			g.differs = time.Now()
 		}
 		// One of them may be about to end for this reason, and to come back with the right ones.
 		if time.Since(g.differs) > 2*n.cfg.Timing.RPC {
-			return waits, fmt.Errorf("%w: this node waits for %s", ErrOtherPeers, waits)
+			return waits, fmt.Errorf("%w: this node is %s", ErrOtherPeers, waits)
 		}
 		return waits, nil
 	}
 	g.differs = time.Time{}
 	if len(missing) > 0 {
-		return "the other nodes of the new cluster: " + strings.Join(missing, ", "), nil
+		return "waiting for peers: " + strings.Join(missing, ", "), nil
 	}
 	// A node that was killed between this entry and the end of its guard has the entry already.
 	if err := n.raft.BootstrapCluster(n.configuration()).Error(); err != nil && !errors.Is(err, raft.ErrCantBootstrap) {

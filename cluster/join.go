@@ -31,7 +31,7 @@ func (m *membership) join() {
 		}
 		switch {
 		case err == nil && !told.Lately(""):
-			n.log.Info("joined; what the cluster holds is on its way", "member", member)
+			n.log.Info("joined the cluster; catching up", "member", member)
 		case err != nil && !told.Lately(err.Error()):
 			n.log.Warn("could not join yet", "member", member, "err", cause(err))
 		}

@@ -244,7 +244,7 @@ func (k *keyring) propose(ctx context.Context, c keyChange) (uint64, error) {
 			return 0, answer.refused
 		}
 	}
-	n.log.Info("the proof keys have changed", "rotated", c.Op == opRotateKey, "removed", c.ID)
+	n.log.Info("cookie signing keys changed", "rotated", c.Op == opRotateKey, "removed", c.ID)
 	n.notices.send(term, future.Index())
 	n.Spread(ctx, future.Index())
 	return future.Index(), nil

@@ -68,7 +68,7 @@ func (l *leadership) lead(ctx context.Context) {
 		if err == nil || ctx.Err() != nil || n.raft.State() != raft.Leader {
 			return
 		}
-		n.log.Warn("the term ends early", "err", err)
+		n.log.Warn("stepping down as leader", "err", err)
 		if len(n.voters()) > 1 {
 			if err := n.membership.transfer(ctx, ""); err != nil && ctx.Err() == nil {
 				n.log.Warn("leadership was not handed over", "err", err)

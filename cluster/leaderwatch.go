@@ -93,7 +93,7 @@ func (w *leaderWatch) stagger(leader string) {
 	c.ElectionTimeout = c.HeartbeatTimeout * time.Duration(min(rank, 1)+1)
 	if err := n.raft.ReloadConfig(c); err != nil {
 		// This is not expected: by Raft's documentation the new timeout is valid.
-		n.log.Warn("the election timeout stays as it was", "err", err)
+		n.log.Warn("cannot change the election timeout", "err", err)
 	}
 }
 

@@ -24,7 +24,7 @@ func (m *membership) Leave(ctx context.Context) error {
 		return nil
 	}
 	if err := n.touches.flush(ctx, n.batcher.submitAll); err != nil {
-		n.log.Warn("the last touches were not handed in", "err", err)
+		n.log.Warn("the latest visitor activity was not sent to the leader", "err", err)
 	}
 	m.leaving.Store(true)
 	err := m.Remove(ctx, n.self.ID)

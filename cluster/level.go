@@ -194,7 +194,7 @@ func (l *leadership) raiseLevel(ctx context.Context) {
 				n.log.Debug("the feature level was not raised", "level", level, "err", err)
 				break
 			}
-			n.log.Info("feature level raised: a version that does not know it can no longer take part", "level", level)
+			n.log.Info("feature level raised: older versions can no longer join", "level", level)
 			owed = true
 		case level > 0 && behind != told:
 			told = behind

@@ -20,7 +20,6 @@ const logCacheSize = 512
 
 // openRaft opens the disk and the port and starts Raft on them.
 func (n *Node) openRaft() error {
-	logger := raftlog.New(n.log, errForgotten) // the node that has forgotten says so itself
 	var err error
 	if n.cfg.joins() {
 		left, err := disk.Renew(n.cfg.DataDir)
@@ -39,7 +38,7 @@ func (n *Node) openRaft() error {
 		return fmt.Errorf("compare %s with the newest snapshot: %w", n.store.Path(), err)
 	}
 	if dropped {
-		n.log.Warn("the log had left the cluster's and was dropped; the snapshot stays, the leader sends the rest", "file", n.store.Path())
+		n.log.Warn("the Raft log had diverged and was dropped; the snapshot stays, the leader sends the rest", "file", n.store.Path())
 	}
 	known, err := raft.HasExistingState(n.store, n.store, n.store.Snapshots)
 	if err != nil {
@@ -60,7 +59,10 @@ func (n *Node) openRaft() error {
 	}
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(n.self.ID)
-	c.Logger = logger
+	c.Logger = raftlog.New(n.log, errForgotten) // the node that has forgotten says so itself
+	if !known {
+		c.Logger = raftlog.WithGrace(n.log, startGrace, errForgotten)
+	}
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = n.cfg.Timing.Heartbeat, n.cfg.Timing.Heartbeat, n.cfg.Timing.Lease
 	c.NotifyCh = n.notify // keeps the order of leaderships and loses none, where LeaderCh may skip one
 	c.MaxAppendEntries = 256

@@ -460,7 +460,7 @@ func (m *membership) follow(ctx context.Context) {
 			}
 			switch {
 			case time.Since(last) > n.cfg.Timing.Forget:
-				n.log.Warn("a member without a vote has been away for too long", "member", id, "away", time.Since(last).Round(time.Second))
+				n.log.Warn("removing a non-voter that has been unreachable for too long", "member", id, "away", time.Since(last).Round(time.Second))
 				m.tend(ctx, change{Op: opRemove, ID: id})
 			case heard.wants && !heard.since.IsZero() && time.Since(heard.since) >= n.cfg.Timing.Stable && time.Since(begun) >= n.cfg.Timing.Stable:
 				m.tend(ctx, change{Op: opPromote, ID: id})
@@ -488,6 +488,6 @@ func (m *membership) readdress() {
 		return
 	}
 	if err := settle(n.raft.AddVoter(servers[0].ID, raft.ServerAddress(n.self.Address), index, enqueue)); err != nil {
-		n.log.Warn("the node's own address stays as it was", "address", string(servers[0].Address), "err", err)
+		n.log.Warn("cannot update this node's address in the membership", "address", string(servers[0].Address), "err", err)
 	}
 }

@@ -192,7 +192,7 @@ func (n *Node) Close() error {
 		defer cancel()
 		if n.leader.missing() == 0 && !n.membership.leaving.Load() {
 			if err := n.touches.flush(limit, n.batcher.submitAll); err != nil {
-				n.log.Warn("the last touches were not handed in", "err", err)
+				n.log.Warn("the latest visitor activity was not sent to the leader", "err", err)
 			}
 		}
 		n.cancel()

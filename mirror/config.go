@@ -50,8 +50,10 @@ type Config struct {
 	// Figures returns the numbers of the room with that ID; the default room has 0. It is called
 	// four times a second for each room, by several goroutines. nil: Redis has none.
 	Figures func(room int) Figures
-	History int  // how many samples of the figures are kept, one for each second; 0: none
-	HashIDs bool // Redis shows names of visitors that are made from their ids, and no ids
+	History int // how many samples of the figures are kept, one for each second; 0: none
+	// Optional says that Addr is only a default: a Redis that has never answered is no warning.
+	Optional bool
+	HashIDs  bool // Redis shows names of visitors that are made from their ids, and no ids
 
 	Addr      string      // host:port; empty: no mirror. A host name is resolved at every dial
 	Username  string      // both empty: no AUTH; a password alone is for the default user

@@ -76,7 +76,7 @@ func (s *session) tell(ctx context.Context) {
 	answered := redis.Error(nil)
 	refused := errors.As(err, &answered)
 	if refused && !last.refused {
-		s.p.health.log.Warn("redis does not take the figures of the room", "key", s.p.keys.room, "err", err)
+		s.p.health.log.Warn("cannot write the room's statistics to Redis", "key", s.p.keys.room, "err", err)
 	}
 	last.refused = refused
 }

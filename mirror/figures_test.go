@@ -135,7 +135,7 @@ func TestFiguresWithoutTheRightToTheHistory(t *testing.T) {
 	tells(t, client, "wr:room", f)
 	at := client.HGet(t.Context(), "wr:room", fieldUpdatedAt).Val()
 	eventually(t, repaired, func() bool { return client.HGet(t.Context(), "wr:room", fieldUpdatedAt).Val() != at }, m.log.String)
-	if s := m.Status(); !s.Healthy || m.log.count("does not take the figures") != 1 {
+	if s := m.Status(); !s.Healthy || m.log.count("cannot write the room's statistics") != 1 {
 		t.Errorf("status %+v, log:\n%s", s, m.log)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -30,6 +31,7 @@ type health struct {
 	log *slog.Logger
 
 	mu        sync.Mutex
+	optional  bool // Config.Optional, until the first full pass
 	leading   bool
 	healthy   bool
 	behind    time.Time // since when; zero: Redis equals the table
@@ -101,7 +103,9 @@ func (t trouble) routine() bool {
 	return t == troubleBacklog || t == troubleRewrite || t == troubleOld || t == troubleWatching || t == troubleCluster
 }
 
-func newHealth(m *metrics, log *slog.Logger) *health { return &health{metrics: m, log: log} }
+func newHealth(m *metrics, log *slog.Logger, optional bool) *health {
+	return &health{metrics: m, log: log, optional: optional}
+}
 
 func newMetrics(cfg Config, status func() Status) (*metrics, error) {
 	registerer := cfg.Registerer
@@ -175,12 +179,12 @@ func (h *health) drawn(reason string, visitors int, took time.Duration) {
 	h.passes.WithLabelValues(reason).Inc()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.healthy, h.lastError = true, ""
+	h.healthy, h.lastError, h.optional = true, "", false
 	level := slog.LevelDebug
 	if reason == reasonTerm {
 		level = slog.LevelInfo
 	}
-	h.log.Log(context.Background(), level, "mirror drawn", "reason", reason, "visitors", visitors, "took", took)
+	h.log.Log(context.Background(), level, "mirror synced", "reason", reason, "visitors", visitors, "took", took)
 }
 
 // steady notes that a check after a full pass found no difference. Only then does a fault count as
@@ -224,6 +228,10 @@ func (h *health) failed(t trouble, err error) {
 	case troubleChanged:
 		h.log.Warn("mirror is not what was written, writing it again", "err", err)
 	default:
+		if h.optional && errors.Is(err, syscall.ECONNREFUSED) {
+			h.log.Info("no Redis at the default address: running without a mirror", "err", err)
+			return
+		}
 		h.log.Warn("mirror lost; the waiting room goes on without it", "err", err)
 	}
 }

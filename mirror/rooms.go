@@ -64,7 +64,7 @@ func (p *painting) follow(ctx context.Context, others []Room) {
 	// Any other error is one of the connection, which the painters report.
 	if err := p.name(ctx, others); errors.As(err, &answered) && !p.told {
 		p.told = true
-		p.cfg.Logger.Warn("redis does not take the names of the rooms", "key", p.cfg.KeyPrefix+"rooms", "err", err)
+		p.cfg.Logger.Warn("cannot write the room names to Redis", "key", p.cfg.KeyPrefix+"rooms", "err", err)
 	}
 }
 

@@ -104,7 +104,7 @@ func (w *Writer) painter(r Room) *painter {
 	if r.Name != "" {
 		prefix, log = prefix+r.Name+":", log.With("room", r.Name)
 	}
-	p := &painter{Writer: w, room: r, keys: newKeys(prefix), health: newHealth(w.metrics, log)}
+	p := &painter{Writer: w, room: r, keys: newKeys(prefix), health: newHealth(w.metrics, log, w.cfg.Optional)}
 	w.painters = append(w.painters, p)
 	return p
 }

@@ -75,7 +75,7 @@ func readNetworks(v *Values, name, text string) []netip.Prefix {
 			return nil
 		}
 		if p != p.Masked() {
-			v.Warn("bits of a network's address behind its prefix do not count",
+			v.Warn("host bits of a network are ignored",
 				"setting", v.Describe(name), "network", item, "means", p.Masked().String())
 			p = p.Masked()
 		}

@@ -94,7 +94,7 @@ func (p *Port) reply(sender string, kind byte, payload []byte) (byte, []byte) {
 	if sender != "" {
 		if err := p.allow(sender, kind, payload); err != nil {
 			if !p.told.Lately(err.Error()) {
-				p.cfg.Logger.Warn("a frame of another node is refused", "peer", sender, "err", err)
+				p.cfg.Logger.Warn("invalid message from a peer", "peer", sender, "err", err)
 			}
 			return frameFailed, []byte(err.Error())
 		}

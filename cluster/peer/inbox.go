@@ -111,7 +111,7 @@ func (i *inbox) isFrom(name string, rpc raft.RPC) bool {
 		return true
 	}
 	if !i.told.Lately(name) {
-		i.port.cfg.Logger.Error("a node speaks for another one and is not heard", "peer", name, "says", says)
+		i.port.cfg.Logger.Error("message refused: its sender claims another node's ID", "peer", name, "says", says)
 	}
 	if rpc.Reader != nil {
 		_, _ = io.Copy(io.Discard, rpc.Reader) // a snapshot follows its message

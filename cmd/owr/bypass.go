@@ -29,7 +29,7 @@ func readBypass(v *settings.Values) []route.Bypass {
 			return
 		}
 		for _, p := range problems {
-			v.Warn("a doubt about a rule that lets requests pass the room by", "setting", v.Describe(s.Name), "doubt", p.Detail)
+			v.Warn("risky bypass rule", "setting", v.Describe(s.Name), "doubt", p.Detail)
 		}
 		rules = append(rules, doc.Bypass...)
 	}

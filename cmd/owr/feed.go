@@ -126,7 +126,7 @@ func (f *feeder) read(text []byte) *document.Document {
 		return nil
 	}
 	for _, p := range problems {
-		f.log.Warn("a doubt about the configuration file", "where", p.In(f.path))
+		f.log.Warn("warning in the configuration file", "where", p.In(f.path))
 	}
 	return doc
 }

@@ -94,7 +94,7 @@ func replacedRoom(cfg nodeConfig, connect func(context.Context) *redis.Client, k
 		refused := redis.Error(nil)
 		switch {
 		case errors.Is(err, intake.ErrOurs):
-			log.Info("no visitors were imported from an older room: the keys in Redis are a picture that owr has made", "prefix", keys.Prefix)
+			log.Info("no visitors were imported from an older room: the keys in Redis are owr's own mirror", "prefix", keys.Prefix)
 			return nil
 		case errors.As(err, &refused):
 			keep()

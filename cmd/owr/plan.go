@@ -124,7 +124,7 @@ func (p *planner) look() error {
 	p.mu.Unlock()
 	switch {
 	case err == nil && d.Serial > 0:
-		p.log.Info("this node goes by a new document", "serial", d.Serial, "hash", d.Hash, "index", d.Index, "rooms", len(plan.Rooms))
+		p.log.Info("configuration applied", "serial", d.Serial, "hash", d.Hash, "index", d.Index, "rooms", len(plan.Rooms))
 		p.tellOverridden(d.Serial, doc)
 	case err != nil && !told:
 		p.log.Error("the document cannot be used here: this node keeps the rules that it has, and is not ready", "serial", d.Serial, "err", err)

@@ -28,7 +28,7 @@ func inTime(limit time.Duration, end func() error, log *slog.Logger, dump io.Wri
 	case err := <-ended:
 		return err
 	case <-time.After(limit):
-		log.Error("not everything has ended in time; the goroutines that are left follow")
+		log.Error("shutdown timed out; a goroutine dump follows")
 		err := fmt.Errorf("the node has not ended %v after it was told to", limit)
 		return errors.Join(err, pprof.Lookup("goroutine").WriteTo(dump, 1))
 	}

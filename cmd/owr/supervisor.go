@@ -26,7 +26,7 @@ type supervisor struct{ log *slog.Logger }
 func (s supervisor) tell(state string) bool {
 	sent, err := daemon.SdNotify(false, state)
 	if err != nil {
-		s.log.Warn("the program that NOTIFY_SOCKET names does not listen", "err", err)
+		s.log.Warn("cannot write to NOTIFY_SOCKET", "err", err)
 	}
 	return sent
 }
@@ -36,7 +36,7 @@ func (s supervisor) tell(state string) bool {
 func (s supervisor) follow(ctx context.Context, describe func() (text string, ready bool), turns func(context.Context) error) {
 	patience, err := daemon.SdWatchdogEnabled(false)
 	if err != nil {
-		s.log.Warn("the watchdog of the service gets no answer", "err", err)
+		s.log.Warn("cannot notify the systemd watchdog", "err", err)
 	}
 	var watched <-chan time.Time
 	if patience > 0 {
@@ -60,7 +60,7 @@ func (s supervisor) follow(ctx context.Context, describe func() (text string, re
 			if err := turns(limit); err == nil {
 				s.tell(daemon.SdNotifyWatchdog)
 			} else if ctx.Err() == nil {
-				s.log.Error("the node does not turn, so the watchdog of the service is not told that it does", "err", err)
+				s.log.Error("the node is stalled: not notifying the systemd watchdog", "err", err)
 			}
 			cancel()
 		case <-ctx.Done():

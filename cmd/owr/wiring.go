@@ -109,6 +109,7 @@ func (i *instance) mirrorConfig(cfg nodeConfig, registry *prometheus.Registry) (
 		Addr: redisAddress(v), Username: settings.RedisUser.Of(v), Password: string(settings.RedisPass.Of(v)),
 		DB: settings.RedisDB.Of(v), KeyPrefix: settings.RedisKeyPrefix.Of(v),
 		Figures: func(id int) mirror.Figures { return roomFigures(i.node.Room(queue.RoomID(id))) }, History: settings.RedisHistory.Of(v), HashIDs: settings.RedisIDs.Of(v) == "hashed",
+		Optional: !v.IsSet(settings.RedisHost.Name),
 		PoolSize: settings.RedisPoolSize.Of(v), IdleTimeout: settings.RedisPoolIdleTimeout.Of(v),
 		Logger: i.log, Registerer: registry,
 	}

@@ -303,7 +303,7 @@ func TestServerFollows(t *testing.T) {
 // The log says that something is new when it is: files that are read again, or written again with
 // what was in them, are no news.
 func TestOnlyNewsIsNews(t *testing.T) {
-	const certificate, roots, nothing = "a new certificate is in use", "new roots are in use", "nothing new in the certificate files"
+	const certificate, roots, nothing = "a new certificate is in use", "new CA certificates are in use", "nothing new in the certificate files"
 	var ca, second *certstest.CA // of the bubble, by whose clock they are valid
 	var first, next certstest.Pair
 	for _, c := range []struct {

@@ -167,7 +167,7 @@ func (r *Reloader) take(got *loaded) (news bool) {
 	before := r.current.Swap(got)
 	log := r.cfg.Logger.With("use", r.cfg.Use)
 	if before != nil && got.pool != nil && !got.pool.Equal(before.pool) {
-		log.Info("new roots are in use")
+		log.Info("new CA certificates are in use")
 		news = true
 	}
 	if got.pair == nil {

@@ -125,7 +125,7 @@ func (w *writer) openAgain() {
 	}
 	out, err := openFile(w.path)
 	if err != nil {
-		w.log.Error("a log file cannot be opened again, and the old one is written on", "path", w.path, "err", err)
+		w.log.Error("cannot reopen a log file: still writing to the old one", "path", w.path, "err", err)
 		return
 	}
 	w.closeFile()

@@ -27,13 +27,21 @@ type logger struct {
 	complaints   *complaints
 	campaign     *campaign
 	explained    []error
+	graceEnds    time.Time
 }
 
 // New returns a logger for the library. It writes to log. Lines with an error that is explained
 // elsewhere belong to the debug level.
 func New(log *slog.Logger, explained ...error) hclog.Logger {
+	return WithGrace(log, 0, explained...)
+}
+
+// WithGrace is New for a first start. During grace, complaints about a peer belong to the info
+// level, because that peer may not have started yet.
+func WithGrace(log *slog.Logger, grace time.Duration, explained ...error) hclog.Logger {
 	return &logger{
 		Logger: hclog.NewNullLogger(), log: log, name: "raft", complaints: newComplaints(), campaign: new(campaign), explained: explained,
+		graceEnds: time.Now().Add(grace),
 	}
 }
 
@@ -143,7 +151,10 @@ func (r *logger) Log(level hclog.Level, msg string, args ...any) {
 			return
 		}
 		if untold > 0 {
-			args = append(slices.Clip(args), "untold", untold)
+			args = append(slices.Clip(args), "suppressed", untold)
+		}
+		if (peerIn(args) != "" || valueOf(args, "from") != "") && time.Now().Before(r.graceEnds) {
+			at = slog.LevelInfo
 		}
 	}
 	r.write(at, msg, args)

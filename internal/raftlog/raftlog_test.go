@@ -162,7 +162,7 @@ func TestACampaignIsAFewLines(t *testing.T) {
 				}
 				// So are the causes, each with a count.
 				contain(t.T, rest, "target=n2", "target=n3", "target=n2", "target=n3", "target=n2", "target=n3")
-				if !strings.Contains(rest[2], "untold=15") || !strings.Contains(rest[5], "untold=31") {
+				if !strings.Contains(rest[2], "suppressed=15") || !strings.Contains(rest[5], "suppressed=31") {
 					t.Errorf("the causes:\n%s", strings.Join(rest, "\n"))
 				}
 				end.say(t.log)
@@ -258,7 +258,7 @@ func TestComplaintsGrowRare(t *testing.T) {
 			t.log.Error("failed to heartbeat to", "peer", "n2", "error", "dial tcp 127.0.0.1:40000: refused")
 			time.Sleep(time.Second)
 		}
-		contain(t.T, t.lines(), "peer=n2", "untold=9", "untold=19", "untold=39", "untold=79", "untold=159", "untold=319")
+		contain(t.T, t.lines(), "peer=n2", "suppressed=9", "suppressed=19", "suppressed=39", "suppressed=79", "suppressed=159", "suppressed=319")
 		t.log.Error("failed to heartbeat to", "peer", "n2", "error", "read tcp 127.0.0.1:40001: no route to host")
 		t.log.Error("failed to heartbeat to", "peer", "n3", "error", "dial tcp 127.0.0.1:40000: refused")
 		t.log.Error("failed to persist vote", "error", "no space left on device")
@@ -266,7 +266,7 @@ func TestComplaintsGrowRare(t *testing.T) {
 		contain(t.T, t.lines(), "no route to host", "peer=n3", "no space left")
 		time.Sleep(repeatRest + time.Second)
 		t.log.Error("failed to heartbeat to", "peer", "n2", "error", "dial tcp 127.0.0.1:40000: refused")
-		if lines := t.lines(); len(lines) != 1 || strings.Contains(lines[0], "untold") {
+		if lines := t.lines(); len(lines) != 1 || strings.Contains(lines[0], "suppressed") {
 			t.Errorf("after a rest: %q", lines)
 		}
 	})

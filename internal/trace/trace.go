@@ -154,7 +154,7 @@ func (c counting) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) err
 	}
 	c.e.dropped.Add(uint64(len(spans)))
 	if now, last := time.Now().UnixNano(), c.e.failures.Load(); now-last >= int64(complainEvery) && c.e.failures.CompareAndSwap(last, now) {
-		c.e.log.Warn("the collector does not take traces", "err", err, "dropped", c.e.dropped.Load())
+		c.e.log.Warn("cannot export traces", "err", err, "dropped", c.e.dropped.Load())
 	}
 	return nil
 }
