@@ -70,9 +70,10 @@ var parameters = sync.OnceValue(func() map[string][]string {
 	return names
 })
 
-// checked refuses a request with a parameter that the operation does not have, that is there twice or
-// that cannot be read. A rehearsal whose dry_run gets lost would be a change.
-func checked(id string, next call) call {
+// checked refuses a request with a parameter that is there twice or cannot be read. A call that
+// changes something also refuses unknown parameters, because a misspelled dry_run would make the
+// change. Other calls ignore them: clients add some to get past caches.
+func checked(id string, changes bool, next call) call {
 	return func(w http.ResponseWriter, r *http.Request, who *caller) {
 		query, err := url.ParseQuery(r.URL.RawQuery) // URL.Query leaves out what it cannot read
 		if err != nil {
@@ -86,6 +87,9 @@ func checked(id string, next call) call {
 					problem(w, CodeMalformed, name+": it is there twice")
 					return
 				}
+				continue
+			}
+			if !changes {
 				continue
 			}
 			takes := "none"

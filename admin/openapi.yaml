@@ -1411,7 +1411,8 @@ components:
         role is too low, or it does not call over loopback where there is no token. 403 `cross_site`: it is a
         page of another site. 421 `forbidden`: it calls over loopback by a name that is not this machine's.
         429 `too_many_tries`: too many wrong tokens came from its address. 400 `malformed`: it sends two
-        proofs. 400 `unknown_field`: the call has no such parameter. 503 `busy`: the node has just started, and does not
+        proofs. 400 `unknown_field`: a change has an unknown parameter; reading calls ignore those.
+        503 `busy`: the node has just started, and does not
         hold yet what the others hold.
       headers: { Retry-After: { $ref: "#/components/headers/RetryAfter" } }
       content: { application/problem+json: { schema: { $ref: "#/components/schemas/Problem", properties: { code: { enum: [malformed, unknown_field, unauthorized, forbidden, cross_site, too_many_tries, busy] } } } } }

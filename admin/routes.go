@@ -147,11 +147,11 @@ const requestID = "X-Request-Id"
 func (s *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
 	for _, r := range s.routes() {
-		serve := r.serve
+		serve, changes := r.serve, r.role == roleOperate && r.method != http.MethodGet
 		if strings.HasPrefix(r.path, "/v1/") {
-			serve = checked(r.id, serve)
+			serve = checked(r.id, changes, serve)
 		}
-		if r.role == roleOperate && r.method != http.MethodGet {
+		if changes {
 			serve = signed(serve)
 		}
 		mux.Handle(r.method+" "+r.path, counted(s.requests, r.id, s.guard.needs(r.role, serve)))
