@@ -10,15 +10,17 @@ import (
 // begins with its first event, so a value that never occurs costs a scraper nothing. Any number of
 // goroutines may use it.
 type Counts struct {
-	desc   *prometheus.Desc
-	values []string
-	counts []atomic.Int64
+	desc     *prometheus.Desc
+	values   []string
+	fromZero int
+	counts   []atomic.Int64
 }
 
-// Counts makes such a counter.
-func (m *Maker) Counts(name string, values []string) *Counts {
+// Counts makes such a counter. The first fromZero values have their series from the start, so that
+// increase() sees their first event.
+func (m *Maker) Counts(name string, values []string, fromZero int) *Counts {
 	return made(m, name, func(r *Row, labels []string) *Counts {
-		return &Counts{prometheus.NewDesc(r.Name, r.Help, labels, nil), values, make([]atomic.Int64, len(values))}
+		return &Counts{prometheus.NewDesc(r.Name, r.Help, labels, nil), values, fromZero, make([]atomic.Int64, len(values))}
 	})
 }
 
@@ -31,7 +33,7 @@ func (c *Counts) Describe(out chan<- *prometheus.Desc) { out <- c.desc }
 // Collect implements prometheus.Collector.
 func (c *Counts) Collect(out chan<- prometheus.Metric) {
 	for i := range c.counts {
-		if n := c.counts[i].Load(); n > 0 {
+		if n := c.counts[i].Load(); n > 0 || i < c.fromZero {
 			out <- prometheus.MustNewConstMetric(c.desc, prometheus.CounterValue, float64(n), c.values[i])
 		}
 	}

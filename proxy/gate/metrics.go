@@ -24,7 +24,7 @@ func newGateMetrics(registerer prometheus.Registerer) (*gateMetrics, error) {
 	limits := of.Counters("owr_limited_total")
 	leftOff, unownedOnes := of.Counters("owr_cookie_left_off_total"), of.Counters("owr_unowned_requests_total")
 	m := &gateMetrics{
-		decisions: of.Counts("owr_decisions_total", outcomeNames[:]),
+		decisions: of.Counts("owr_decisions_total", outcomeNames[:], int(Works)+1),
 		apart:     of.Counter("owr_no_quorum_admitted_total"), shadow: of.Counter("owr_shadow_held_total"), invalid: of.Counter("owr_invalid_cookies_total"),
 	}
 	for k := OwnedByVisitor + 1; k < unownedKinds; k++ {
