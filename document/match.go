@@ -51,7 +51,7 @@ var ruleFields = func() map[string]func(*reader, *route.Bypass, node) {
 			r.warn(n.Place, "sites that ignore endings serve /checkout.css as /checkout, which so passes too: paths are safer")
 		},
 		"cidr": func(r *reader, b *route.Bypass, n node) {
-			for _, networks := range scalarsOf(r, n, settings.TrustedProxies.Parse) {
+			for _, networks := range scalarsOf(r, n, settings.BypassCIDRs.Parse) {
 				b.CIDR = append(b.CIDR, networks...)
 			}
 		},

@@ -61,9 +61,26 @@ func redisHost() Kind[string] {
 
 // networks is a list of CIDRs, or of single addresses, separated by commas or spaces. The addresses
 // of senders have no zone, and IPv4 is never in its IPv6 form. So what is read is put into the same
-// form, or refused.
-func networks() Kind[[]netip.Prefix] {
-	return Kind[[]netip.Prefix]{Range: "CIDRs or addresses", read: readNetworks}
+// form, or refused. unmatched says what becomes of a network from which no connection can come.
+func networks(unmatched func(v *Values, name, item, why string)) Kind[[]netip.Prefix] {
+	return Kind[[]netip.Prefix]{Range: "CIDRs or addresses", read: func(v *Values, name, text string) []netip.Prefix {
+		all := readNetworks(v, name, text)
+		for _, p := range all {
+			switch {
+			case p.IsSingleIP() && p.Addr().IsUnspecified():
+				unmatched(v, name, p.Addr().String(), "is nobody's address: all of IPv4 is 0.0.0.0/0, and all of IPv6 ::/0")
+			case p.Addr().IsMulticast():
+				unmatched(v, name, p.String(), "is for multicast, from where no connection comes")
+			}
+		}
+		return all
+	}}
+}
+
+func refuseUnmatched(v *Values, name, item, why string) { v.Fail(name, "%q %s", item, why) }
+
+func warnUnmatched(v *Values, name, item, why string) {
+	v.Warn("a network matches no client", "setting", v.Describe(name), "reason", item+" "+why)
 }
 
 func readNetworks(v *Values, name, text string) []netip.Prefix {
@@ -91,7 +108,7 @@ func readNetworks(v *Values, name, text string) []netip.Prefix {
 
 func isSeparator(c rune) bool { return c == ',' || c == ' ' }
 
-// network reads one network, or answers why no sender can be in it.
+// network reads one network, or answers why it cannot be used.
 func network(item string) (p netip.Prefix, why string) {
 	mapped := netip.MustParsePrefix("::ffff:0:0/96") // IPv4 as IPv6 can write it (RFC 4291, 2.5.5.2)
 	text, bits, ranged := strings.Cut(item, "/")
@@ -114,10 +131,6 @@ func network(item string) (p netip.Prefix, why string) {
 	case m.Addr().Is6() && m.Bits() > 0 && m.Bits() < mapped.Bits() && m.Contains(mapped.Addr()), ip.Is4In6() && ranged && bits == "0":
 		return p, "takes in IPv4 as IPv6 writes it, and IPv4 senders are compared as IPv4: " +
 			"give IPv4 networks such as 0.0.0.0/0, and those of IPv6 beside them"
-	case m.IsSingleIP() && m.Addr().IsUnspecified():
-		return p, "is nobody's address: all of IPv4 is 0.0.0.0/0, and all of IPv6 ::/0"
-	case m.Addr().IsMulticast():
-		return p, "is for multicast, from where no connection comes"
 	}
 	return p, ""
 }

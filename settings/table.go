@@ -235,7 +235,7 @@ var (
 		Help: "HTML file of the waiting page, with marks that owr replaces.",
 		More: "Up to 1 MiB. See [a page with marks](pages.md#a-page-with-marks). New pages are better made with --page.",
 	})
-	TrustedProxies = add(Public, networks(), Row{
+	TrustedProxies = add(Public, networks(warnUnmatched), Row{
 		Name: "trusted-proxies", Value: "CIDR,...",
 		Help: "Networks whose X-Forwarded-* headers are believed.",
 		More: "Separate them by commas. `::/0` is all of IPv6 and nothing of IPv4; IPv4 in its " +
@@ -247,7 +247,7 @@ var (
 		More: "This and the next four are rules of all rooms, by the names `env-1` and so on, from `feature_level` 5 " +
 			"on. A [document](rules.md) can say more.",
 	})
-	BypassCIDRs = add(Public, networks(), Row{
+	BypassCIDRs = add(Public, networks(refuseUnmatched), Row{
 		Name: "bypass-cidrs", Value: "CIDR,...",
 		Help: "Networks whose clients need not wait, such as that of the office.",
 	})

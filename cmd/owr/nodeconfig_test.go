@@ -459,6 +459,8 @@ func TestNetworksMatchSenders(t *testing.T) {
 		{"FE80::/10", "[fe80::/10]", "fe80::7", ""},
 		{"0.0.0.0/0,::/0", "[0.0.0.0/0 ::/0]", "203.0.113.9", ""},
 		{"::1", "[::1/128]", "::1", ""},
+		{"0.0.0.0", "[0.0.0.0/32]", "0.0.0.0", "all of IPv4 is 0.0.0.0/0"},
+		{"10.0.0.0/8,ff00::/8", "[10.0.0.0/8 ff00::/8]", "10.0.0.1", "multicast"},
 	} {
 		line, err := parseCommandLine([]string{"serve"}, []string{"WR_TRUSTED_PROXIES=" + c.text}, nil)
 		if err != nil {
