@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"time"
@@ -40,7 +41,7 @@ func newPackage(root, version, arch string, made time.Time, out string) (string,
 	if err != nil {
 		return "", err
 	}
-	debian := debianVersion(version)
+	debian := debianVersion(version, made)
 	entry := fmt.Sprintf("owr (%s-1) unstable; urgency=medium\n\n  * This version: changelog.gz says what has changed.\n\n -- %s  %s\n",
 		debian, maintainer, made.Format(time.RFC1123Z))
 	texts["changelog.gz"], texts["changelog.Debian.gz"], texts["owr.1.gz"] = zipped(changes), zipped([]byte(entry)), zipped(texts["owr.1.gz"])
@@ -128,14 +129,16 @@ func setting(from, to string, mode os.FileMode) *files.Content {
 	return c
 }
 
+// numbered matches a version that comes from a tag. A commit hash may begin with digits too.
+var numbered = regexp.MustCompile(`^(v\d|\d+\.\d)`)
+
 // debianVersion sorts as the versions do: v1.2.3-rc.1 is before v1.2.3, and v1.2.3-4-gabcdef behind
-// it. A version without a number is older than all others.
-func debianVersion(version string) string {
-	version = strings.NewReplacer("-rc", "~rc", "-", "+").Replace(strings.TrimPrefix(version, "v"))
-	if version == "" || version[0] < '0' || version[0] > '9' {
-		version = "0~" + version
+// it. Versions without a number are before all of those, and sort by the time of their commit.
+func debianVersion(version string, made time.Time) string {
+	if !numbered.MatchString(version) {
+		version = "0~git" + made.UTC().Format("20060102150405") + "." + version
 	}
-	return version
+	return strings.NewReplacer("-rc", "~rc", "-", "+").Replace(strings.TrimPrefix(version, "v"))
 }
 
 // zipped is text for gunzip, without the time.

@@ -138,9 +138,17 @@ func read(t *testing.T, path string) []byte {
 }
 
 func TestVersions(t *testing.T) {
-	ordered := []string{"devel", "c074682", "v1.2.3-rc.1", "v1.2.3", "v1.2.3-4-gabcdef", "v1.2.3-4-gabcdef-dirty", "v1.2.4"}
-	for i, newer := range ordered[2:] {
-		older := ordered[i+1]
-		command(t, "dpkg", "--compare-versions", debianVersion(older)+"-1", "lt", debianVersion(newer)+"-1")
+	older := "0~fedcba9-1" // the form without a date
+	for _, build := range []struct {
+		version string
+		day     int
+	}{
+		{"devel", 2}, {"c074682", 3}, {"957c2d8", 4}, {"957c2d8-dirty", 4}, {"1234567", 10},
+		{"v0.0.1-rc.1", 1}, {"1.0.0", 1}, {"v1.2.3-rc.1", 1}, {"v1.2.3", 1},
+		{"v1.2.3-4-gabcdef", 1}, {"v1.2.3-4-gabcdef-dirty", 1}, {"v1.2.4", 1},
+	} {
+		newer := debianVersion(build.version, time.Date(2026, 2, build.day, 0, 0, 0, 0, time.UTC)) + "-1"
+		command(t, "dpkg", "--compare-versions", older, "lt", newer)
+		older = newer
 	}
 }
