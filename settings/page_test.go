@@ -30,31 +30,30 @@ const pageHead = `# Settings
 
 <!-- Made from the table in package settings: change that, and run go test ./settings -update. -->
 
-Every setting is a variable and a flag: ` + "`WR_MAX_ACTIVE` is `--max-active`" + `, and the flag wins. An empty
-variable counts as not set, but for ` + "`WR_REDIS_HOST`" + `. Times are seconds (fractions are fine) or as Go
-writes them (` + "`90s`, `1m30s`" + `). A value that cannot be used stops the start with exit code 2 and one line
-that says what would be right. An unknown ` + "`WR_`" + ` variable is named in the log, with the name that it may
-have been meant to have.
+Every setting is a variable and a flag: ` + "`WR_MAX_ACTIVE`" + ` is ` + "`--max-active`" + `, and the flag wins. An
+empty variable is unset, except ` + "`WR_REDIS_HOST`" + `. Times also take units (` + "`1m30s`" + `), and lists take
+commas. An invalid value stops the start with exit code 2. An unknown ` + "`WR_`" + ` variable logs a warning.
+Keep secrets in files that only their owner can read. A secret or key file that everybody may write
+stops the start: see [security](../SECURITY.md).
 
-A secret, and the user of Redis, may come from a file: ` + "`WR_ADMIN_TOKEN_FILE`" + ` holds the path. The file
-of a secret or of a private key that everybody may write stops the start. One that others may read
-is named in the log, and so is a secret on the command line. See [SECURITY.md](../SECURITY.md).
-
-Those marked † have the name and the meaning that they have in the OpenResty waiting room.
+† marks settings of the OpenResty waiting room. ‡ marks cluster-wide settings, which the admin API
+and the [configuration document](rules.md) override at run time, also across restarts.
 `
 
 // page is docs/settings.md.
 func page() string {
 	var b strings.Builder
 	b.WriteString(pageHead)
-	for _, group := range groups {
+	for _, group := range topics {
 		fmt.Fprintf(&b, "\n## %s\n", group.Title)
 		if group.Intro != "" {
 			fmt.Fprintf(&b, "\n%s\n", withVariables(group.Intro))
 		}
 		b.WriteString("\n| variable | default | range | meaning |\n| --- | --- | --- | --- |\n")
-		for _, row := range In(group) {
-			row.write(&b)
+		for _, row := range table {
+			if row.Topic == group {
+				row.write(&b)
+			}
 		}
 		if group.End != "" {
 			fmt.Fprintf(&b, "\n%s\n", withVariables(group.End))
@@ -75,7 +74,7 @@ func (r Row) write(b *strings.Builder) {
 	if r.Scope == PerCluster {
 		name += " ‡"
 	}
-	otherwise := "empty"
+	otherwise := ""
 	switch {
 	case r.Default != "":
 		otherwise = "`" + r.Default + "`"
@@ -89,17 +88,16 @@ func (r Row) write(b *strings.Builder) {
 		meaning += " " + withVariables(r.More)
 	}
 	if r.Alias != "" {
-		meaning += " Also spelt `" + variableOf(r.Alias) + "`."
+		meaning += " Alias: `" + variableOf(r.Alias) + "`."
 	}
 	if r.File != "" {
-		meaning += " `" + variableOf(r.Name+"-file") + "` names a file that holds it."
+		meaning += " File: `" + variableOf(r.Name+"-file") + "`."
 	}
-	limits := r.Range
-	if r.Unit != "" {
-		limits += " " + r.Unit
-	}
+	limits := strings.TrimSpace(numberRange.ReplaceAllString(r.Range, "$1–$2") + " " + r.Unit)
 	fmt.Fprintf(b, "| %s | %s | %s | %s |\n", name, otherwise, limits, meaning)
 }
+
+var numberRange = regexp.MustCompile(`(\d) to (\d)`)
 
 var flagName = regexp.MustCompile(`--[a-z][a-z-]*`)
 

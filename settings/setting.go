@@ -5,6 +5,7 @@ package settings
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 )
 
@@ -19,6 +20,7 @@ type Row struct {
 	Help    string // what the help and the page say
 	More    string // what the page adds, in Markdown. --names become variables, as in Help
 	File    string // help of the flag --name-file, which reads the value from a file; empty: none
+	Topic   *Group // the heading in the help and on the page; nil: its group
 	Scope   Scope  // for whom it holds
 	Legacy  bool   // the OpenResty original has it too
 
@@ -33,8 +35,7 @@ type Row struct {
 	check func(*Values) // reads the value, so that what is wrong with it is found
 }
 
-// A Group is a heading of the help and of the page. The page has its intro and its end, in
-// Markdown.
+// A Group is a set of settings with a heading. The page has its intro and its end, in Markdown.
 type Group struct {
 	Title      string
 	Intro, End string
@@ -63,6 +64,7 @@ var table []Row
 // add puts a row into the table and answers the typed way to its value.
 func add[T any](group *Group, kind Kind[T], row Row) Setting[T] {
 	row.Group, row.Range, row.Words, row.Toggle = group, cmp.Or(row.Range, kind.Range), kind.words, kind.toggle
+	row.Topic = cmp.Or(row.Topic, group)
 	s := Setting[T]{Row: row, kind: kind}
 	s.check = func(v *Values) { s.Of(v) }
 	table = append(table, s.Row)
@@ -95,6 +97,13 @@ func In(groups ...*Group) []Row {
 		}
 	}
 	return rows
+}
+
+// ByTopic returns rows in the order of the help.
+func ByTopic(rows []Row) []Row {
+	return slices.SortedStableFunc(slices.Values(rows), func(a, b Row) int {
+		return slices.Index(topics, a.Topic) - slices.Index(topics, b.Topic)
+	})
 }
 
 // A Flag is what the command line and its help need to know of a row.

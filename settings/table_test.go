@@ -33,9 +33,9 @@ func TestTable(t *testing.T) {
 		if err := New([]Row{row}, nil, nil).Check(); err != nil {
 			t.Errorf("the default: %v", err)
 		}
-	}
-	if rows := In(groups...); len(rows) != len(table) {
-		t.Errorf("the groups have %d rows, and the table %d", len(rows), len(table))
+		if !slices.Contains(topics, row.Topic) {
+			t.Errorf("--%s needs a topic: the page has no heading %q", row.Name, row.Topic.Title)
+		}
 	}
 }
 

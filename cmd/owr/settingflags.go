@@ -11,7 +11,7 @@ import (
 	"github.com/openwaitingroom/owr/settings"
 )
 
-// settingsOf are the settings that a command reads, in the order of its help.
+// settingsOf are the settings that a command reads.
 func settingsOf(command string) []settings.Row {
 	switch command {
 	case "serve", "demo-node":
@@ -68,7 +68,7 @@ func settingsOfDemo() []settings.Row {
 // settingsOfClient say which node a command asks, and with which tokens.
 func settingsOfClient(tokens ...settings.Row) []settings.Row {
 	for i := range tokens {
-		tokens[i].Group = settings.Client
+		tokens[i].Topic = settings.Client
 	}
 	rows := slices.DeleteFunc(settings.In(settings.Client), func(r settings.Row) bool { return r.Name == settings.Note.Name })
 	return append(rows, tokens...)
@@ -79,8 +79,8 @@ func settingsOfClient(tokens ...settings.Row) []settings.Row {
 // them.
 func addSettings(k *kong.Kong) error {
 	for _, command := range k.Model.Leaves(false) {
-		for _, row := range settingsOf(command.Path()) {
-			group := &kong.Group{Key: row.Group.Title, Title: row.Group.Title + ":"}
+		for _, row := range settings.ByTopic(settingsOf(command.Path())) {
+			group := &kong.Group{Key: row.Topic.Title, Title: row.Topic.Title + ":"}
 			for _, flag := range row.Flags() {
 				command.Flags = append(command.Flags, newFlag(flag, group))
 			}
