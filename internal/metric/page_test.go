@@ -48,26 +48,21 @@ const pageHead = `# Metrics
 
 <!-- Made from the table in package internal/metric: change that, and run go test ./internal/metric -update. -->
 
-` + "`GET /metrics`" + ` on the admin listener has them all, in the text format of Prometheus. [What to
-watch](operations.md#what-to-watch) says which of them matter, and when.
+` + "`GET /metrics`" + ` on the admin listener serves these in the Prometheus format.
+[What to watch](operations.md#what-to-watch) picks the important ones.
 
-**How the figures of several nodes come together** depends on whose they are, so each section says it.
-A sum over figures of the table counts every visitor once for each node.
-
-The metrics of a feature that is off are missing, and so are those of Redis without Redis. A counter with
-many possible labels begins a series with its first event. Histograms also have native buckets, for
-scrapers that ask for protobuf.
+Metrics of disabled features are absent, and some labelled counters appear with their first event.
+Histograms also have native buckets, for scrapers that ask for protobuf.
 `
 
 var marks = []struct {
 	mark        Mark
 	title, text string
 }{
-	{Table, "The room", "These come from the replicated table, and are equal on all nodes: take the `max`. They also survive a restart. " +
-		"Those from `owr_left_total` on begin with `feature_level` 6."},
-	{Edge, "What this node has served", "Each node counts its own: take the `sum`."},
-	{Node, "This node", "The state of one node, and its part in the cluster: look at each of them."},
-	{Leader, "What the leader does", "Only the node that leads has something to say here: take the `max`, or the `sum` of counters."},
+	{Table, "The room", "These are equal on all nodes and survive restarts. Aggregate with `max`, never `sum`."},
+	{Edge, "What this node has served", "Each node counts its own. Aggregate with `sum`."},
+	{Node, "This node", "Look at each node separately."},
+	{Leader, "What the leader does", "Only the leader reports these. Aggregate gauges with `max` and counters with `sum`."},
 }
 
 // page is docs/metrics.md.
