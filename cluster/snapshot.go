@@ -110,7 +110,7 @@ func (s *snapshot) write(w io.Writer) error {
 			return err
 		}
 		s.rooms[i].Level = s.identity.featureLevel()
-		if _, err := s.rooms[i].WriteTo(both); err != nil {
+		if _, err := s.rooms[i].StreamTo(both); err != nil {
 			return err
 		}
 	}

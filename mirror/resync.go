@@ -55,7 +55,7 @@ func (s *session) build(ctx context.Context, tmp keys, picture *queue.Frozen) (t
 	b := builder{s: s, tmp: tmp}
 	var active, line, released []any
 	now := s.p.moment()
-	for r := range picture.Rows() {
+	for r := range picture.Stream() {
 		switch {
 		case r.State.Waits():
 			held.queue++

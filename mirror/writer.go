@@ -308,12 +308,12 @@ func (s *session) draw(ctx context.Context) error {
 	begun := time.Now()
 	picture, feed, stop := s.p.room.Follow(s.p.cfg.Backlog)
 	defer stop()
-	visitors := picture.Len()
 	if err := s.pass(ctx, picture); err != nil {
 		return err
 	}
 	s.took = time.Since(begun)
-	s.p.health.drawn(s.reason, visitors, s.took)
+	held := s.planner.held
+	s.p.health.drawn(s.reason, held.active+held.queue+held.released, s.took)
 	s.feed = feed
 	s.drawnAt = time.Now()
 	s.wroteAt, s.touchAt = s.drawnAt, s.drawnAt

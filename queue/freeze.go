@@ -26,6 +26,9 @@ type Row struct {
 // Freezing copies no row. The rows stay in the table until the reader fetches them. Before Apply
 // changes one that has not been fetched, it saves that row here. So a Frozen costs at most one copy
 // of the table. One that is never read has to be released.
+//
+// The reader fetches the rows in parts, which follow each other in canonical order: each chunk of
+// the line, then the rows without a ticket of each shard.
 type Frozen struct {
 	Index uint64 // of that entry
 	Now   int64  // cluster time of that entry, Unix milliseconds
@@ -33,12 +36,16 @@ type Frozen struct {
 
 	head   header
 	table  *Table
-	count  int // of rows
-	shards [shardCount]frozenShard
-	saved  [][]Row // in pieces of savedRows; Apply only, until the table has forgotten f
+	count  int    // of rows
+	first  uint64 // number of the line's first chunk
+	chunks int    // of the line
+
+	shards  [shardCount]frozenShard // table.mu
+	fetched int                     // parts; table.mu
+	saved   map[int][]row           // by part; table.mu
 
 	once sync.Once
-	rows []Row // in canonical order; after once
+	rows []Row // in canonical order; after once, unless they were streamed
 }
 
 // header is what a snapshot says before its rows.
@@ -62,16 +69,10 @@ func (h *header) row(r *row) Row {
 	return public
 }
 
-// savedRows is the length of a piece of Frozen.saved. Pieces never move, so saving a row costs the
-// same however many there are.
-const savedRows = 256
-
 // A frozenShard says which slots of a shard still hold what they held when the table was frozen.
-// The shard's lock guards fetched and changed. The reader writes fetched and Apply writes changed.
 type frozenShard struct {
 	used    uint32   // slots that had been used by then
-	fetched uint32   // slots below have been fetched
-	changed []uint64 // a bit for each slot that changed before it was fetched; nil: none
+	changed []uint64 // a bit for each slot that has changed since; nil: none
 }
 
 func (s *frozenShard) holds(slot uint32) bool {
@@ -86,92 +87,118 @@ func (t *rows) keep(id rowID) {
 }
 
 // save keeps a row as it is now, unless that has been done or the reader has fetched it already.
-// Apply alone changes rows, so it needs the lock only to agree with the reader about who has them.
 func (f *Frozen) save(id rowID) {
-	n, slot := id%shardCount, uint32(id)>>shardBits
-	s, of := &f.table.shards[n], &f.shards[n]
+	of, slot := &f.shards[id%shardCount], uint32(id)>>shardBits
 	if !of.holds(slot) {
 		return
 	}
-	changed := of.changed
-	if changed == nil {
-		changed = make([]uint64, (of.used+63)/64)
+	if of.changed == nil {
+		of.changed = make([]uint64, (of.used+63)/64)
 	}
-	s.mu.Lock()
-	fetched := slot < of.fetched
-	if !fetched {
-		changed[slot/64] |= 1 << (slot % 64)
-		of.changed = changed
+	of.changed[slot/64] |= 1 << (slot % 64)
+	r := f.table.row(id)
+	if part := f.partOf(r); r.state != Unknown && part >= f.fetched {
+		f.saved[part] = append(f.saved[part], *r)
 	}
-	s.mu.Unlock()
-	r := s.at(slot)
-	if fetched || r.state == Unknown {
-		return
-	}
-	last := len(f.saved) - 1
-	if last < 0 || len(f.saved[last]) == savedRows {
-		f.saved = append(f.saved, make([]Row, 0, savedRows))
-		last++
-	}
-	f.saved[last] = append(f.saved[last], f.row(r))
 }
 
-// row is a row of the table for the reader. It does not touch prev and next, which Apply may change
-// meanwhile.
-func (f *Frozen) row(r *row) Row {
-	return f.head.row(r)
+func (f *Frozen) partOf(r *row) int {
+	if place := r.place(); place != 0 {
+		return int(place>>chunkBits - f.first)
+	}
+	return f.chunks + int(r.token[0])
 }
 
 // Release tells the table that nobody will read f, and returns when the table has forgotten it. It
-// does nothing after Rows, Len or WriteTo.
+// does nothing after f was read.
 func (f *Frozen) Release() { f.once.Do(f.detach) }
 
 func (f *Frozen) detach() {
 	f.table.mu.Lock()
 	defer f.table.mu.Unlock()
 	f.table.frozen = slices.DeleteFunc(f.table.frozen, func(other *Frozen) bool { return other == f })
+	f.table, f.saved, f.shards = nil, nil, [shardCount]frozenShard{}
 }
 
 // Rows yields every row in canonical order: those with a ticket by ticket, then the other active
-// visitors by token. Any number of callers.
+// visitors by token. Any number of callers. Like Len and WriteTo, it keeps a copy of all rows.
 func (f *Frozen) Rows() iter.Seq[Row] { return slices.Values(f.ordered()) }
 
 // Len is the number of rows.
 func (f *Frozen) Len() int { return len(f.ordered()) }
 
 func (f *Frozen) ordered() []Row {
-	f.once.Do(func() {
-		f.rows = make([]Row, 0, f.count)
-		buf := make([]Row, 0, slabRows)
-		for n := range f.shards {
-			for f.shards[n].fetched < f.shards[n].used {
-				buf = f.fetch(n, buf[:0])
-				f.rows = append(f.rows, buf...)
-			}
-		}
-		f.detach()
-		for _, rows := range f.saved {
-			f.rows = append(f.rows, rows...)
-		}
-		f.table, f.saved, f.shards = nil, nil, [shardCount]frozenShard{}
-		slices.SortFunc(f.rows, compareRows)
-	})
+	f.once.Do(func() { f.rows = slices.AppendSeq(make([]Row, 0, f.count), f.read) })
 	return f.rows
 }
 
-// fetch appends the next slab's rows of one shard to dst, which has space for them: the lock is
-// held for as long as it takes to copy them.
-func (f *Frozen) fetch(n int, dst []Row) []Row {
-	s, of := &f.table.shards[n], &f.shards[n]
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	end := min(of.fetched+slabRows, of.used)
-	for slot := of.fetched; slot < end; slot++ {
-		if r := s.at(slot); of.holds(slot) && r.state != Unknown {
-			dst = append(dst, f.row(r))
+// Stream is Rows for the last reader of f. It makes no copy of the table, so f has no rows
+// afterwards.
+func (f *Frozen) Stream() iter.Seq[Row] {
+	return func(yield func(Row) bool) {
+		f.once.Do(func() { f.read(yield) })
+		slices.Values(f.rows)(yield) // if an earlier reader has made a copy
+	}
+}
+
+// read yields the rows part by part, and lets the table forget f.
+func (f *Frozen) read(yield func(Row) bool) {
+	defer f.detach()
+	var rows []Row
+	for part := range f.chunks + shardCount {
+		rows = f.fetch(part, rows[:0])
+		slices.SortFunc(rows, compareRows)
+		for _, r := range rows {
+			if !yield(r) {
+				return
+			}
 		}
 	}
-	of.fetched = end
+}
+
+// fetch appends the rows of the next part to dst. Apply waits for as long as it takes to copy them.
+func (f *Frozen) fetch(part int, dst []Row) []Row {
+	f.table.mu.Lock()
+	defer f.table.mu.Unlock()
+	if part < f.chunks {
+		dst = f.appendChunk(dst, f.first+uint64(part))
+	} else {
+		dst = f.appendShard(dst, part-f.chunks)
+	}
+	for _, r := range f.saved[part] {
+		dst = append(dst, f.head.row(&r))
+	}
+	delete(f.saved, part)
+	f.fetched = part + 1
+	return dst
+}
+
+// appendChunk appends the unchanged rows whose tickets are in the chunk with that number.
+func (f *Frozen) appendChunk(dst []Row, number uint64) []Row {
+	l, first := &f.table.line, number<<chunkBits
+	n, _, _ := l.locate(first)
+	if n < 0 || n >= len(l.chunks) || l.chunks[n] == nil {
+		return dst
+	}
+	for i, id := range &l.chunks[n].rows {
+		// The id of a ticket that nobody holds leads to any slot, so the row has to confirm it.
+		if ticket := first + uint64(i); ticket != 0 && f.shards[id%shardCount].holds(uint32(id)>>shardBits) {
+			if r := f.table.row(id); r.place() == ticket {
+				dst = append(dst, f.head.row(r))
+			}
+		}
+	}
+	return dst
+}
+
+// appendShard appends the unchanged rows of a shard that have no ticket.
+func (f *Frozen) appendShard(dst []Row, n int) []Row {
+	s, of := &f.table.shards[n], &f.shards[n]
+	for slot := range of.used {
+		if r := s.at(slot); r.place() == 0 && r.state != Unknown && of.holds(slot) {
+			dst = append(dst, f.head.row(r))
+		}
+	}
 	return dst
 }
 

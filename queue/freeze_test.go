@@ -25,6 +25,7 @@ func copied(t *Table) *Frozen {
 		}
 	}
 	slices.SortFunc(f.rows, compareRows)
+	f.count = len(f.rows)
 	f.once.Do(func() {})
 	return f
 }

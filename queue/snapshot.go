@@ -61,7 +61,12 @@ var ErrBadSnapshot = errors.New("queue: bad snapshot")
 
 // WriteTo writes the frozen table in its canonical form: equal tables give equal bytes.
 func (f *Frozen) WriteTo(w io.Writer) (int64, error) {
-	rows := f.ordered()
+	f.ordered()
+	return f.StreamTo(w)
+}
+
+// StreamTo is WriteTo for the last reader of f: see Stream.
+func (f *Frozen) StreamTo(w io.Writer) (int64, error) {
 	buf := make([]byte, 0, 64<<10)
 	layout, known := f.head.layout(f.Level)
 	settings := &f.head.settings
@@ -82,14 +87,15 @@ func (f *Frozen) WriteTo(w io.Writer) (int64, error) {
 		buf = appendValues(buf, &settings.base, known, known)
 		buf = appendValues(buf, &settings.override, known, settings.overridden)
 	}
-	buf = binary.BigEndian.AppendUint64(buf, uint64(len(rows)))
-	written := int64(0)
+	buf = binary.BigEndian.AppendUint64(buf, uint64(f.count))
+	written, rows := int64(0), 0
 	flush := func() error {
 		n, err := w.Write(buf)
 		written, buf = written+int64(n), buf[:0]
 		return err
 	}
-	for _, r := range rows {
+	for r := range f.Stream() {
+		rows++
 		buf = append(buf, r.Token[:]...)
 		buf = append(buf, byte(r.State)|byte(r.mark)<<markShift)
 		buf = binary.BigEndian.AppendUint64(buf, r.Ticket|r.session)
@@ -99,6 +105,9 @@ func (f *Frozen) WriteTo(w io.Writer) (int64, error) {
 				return written, err
 			}
 		}
+	}
+	if rows != f.count {
+		return written, fmt.Errorf("queue: the frozen table gave %d of %d rows: it was released or streamed before", rows, f.count)
 	}
 	return written, flush()
 }

@@ -27,8 +27,8 @@ const Grace = presenceGrace
 // A Table is the admission table of one room. One goroutine at a time applies entries; any
 // number of goroutines may look up while it does.
 type Table struct {
-	// mu is held by Apply, ApplyLimits, Freeze and Follow: the writers take turns. It guards
-	// everything down to the blank line.
+	// mu is held by Apply, ApplyLimits, Freeze, Follow, and while a Frozen fetches a part of its
+	// rows. It guards everything down to the blank line.
 	mu sync.Mutex
 	rows
 	settings   layers
@@ -351,7 +351,10 @@ func (t *Table) FreezeAhead(index, tickets uint64) *Frozen {
 }
 
 func (t *Table) freeze() *Frozen {
-	f := &Frozen{Index: t.Stats().Index, Now: t.now, head: t.header(), table: t}
+	f := &Frozen{
+		Index: t.Stats().Index, Now: t.now, head: t.header(), table: t,
+		first: t.line.first, chunks: len(t.line.chunks), saved: map[int][]row{},
+	}
 	for _, count := range t.counts {
 		f.count += count
 	}
