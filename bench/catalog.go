@@ -26,6 +26,8 @@ var catalog = []benchRow{
 	{"failover", "leader kill -9: until arrivals are answered again", false, measureFailover},
 	{"handover", "leader SIGTERM: the longest an arrival elsewhere waits", false, measureHandover},
 	{"restart", "a follower with a million rows: restart to ready", false, measureRestart},
+	{"memory", "peak resident size with a million waiting", false, measureMemory(1_000_000, nil)},
+	{"memory10", "the same with ten million", false, measureMemory(10_000_000, atMost(1200))},
 	{"import", "a million visitors of a Lua room taken over", false, measureImport},
 	{"mirror", "the mirror at 20,000 changes a second", false, measureMirror},
 	{"hung", "decisions while Redis hangs", false, measureHung},
