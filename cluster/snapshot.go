@@ -149,6 +149,20 @@ func (f *fsm) Restore(r io.ReadCloser) error {
 	return nil
 }
 
+// visitorBytes is the memory that a table takes for one visitor: its row, and its entries in the
+// index and the line.
+const visitorBytes = 64
+
+// RestoreBytes returns how much more memory this node needs if the leader sends it a snapshot. It
+// keeps its tables until it has read the new ones.
+func (n *Node) RestoreBytes() (size uint64) {
+	for _, r := range n.fsm.tables.list() {
+		counts := r.table.Load().Counts()
+		size += visitorBytes * uint64(counts.Held()+counts.Queued)
+	}
+	return size
+}
+
 // A state is everything that a snapshot holds.
 type state struct {
 	index     uint64

@@ -76,7 +76,7 @@ func (i *instance) follow(cfg nodeConfig, proxied *proxy.Config, desk *documentD
 	p := i.plans
 	p.log, p.documents, p.level, p.values, p.page, p.certs = i.log, i.node, i.level, cfg.Values, proxied.Page.File, i.certs
 	p.bypass, p.templates = cfg.Bypass, i.templates
-	p.cluster, p.visitorKey = i.ready, i.node.VisitorKey
+	p.cluster, p.memory, p.visitorKey = i.ready, i.memory, i.node.VisitorKey
 	p.room = func(id queue.RoomID) servedRoom { return i.node.Room(id) }
 	p.apply, p.crawler = i.proxy.Apply, i.proxy.Crawler
 	if err := errors.Join(registry.Register(p), registry.Register(i.templates)); err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/openwaitingroom/owr/cluster"
 	"github.com/openwaitingroom/owr/internal/certs"
 	"github.com/openwaitingroom/owr/internal/live"
+	"github.com/openwaitingroom/owr/internal/memory"
 	"github.com/openwaitingroom/owr/internal/trace"
 	"github.com/openwaitingroom/owr/mirror"
 	"github.com/openwaitingroom/owr/proxy"
@@ -46,6 +47,7 @@ type instance struct {
 	traces  *trace.Exporter // nil: nobody collects traces
 	certs   *certFiles
 	sampler *live.Sampler
+	memory  *memory.Watch
 	wired   chan struct{} // closed once node and mirror are both there
 
 	oldKeys   atomic.Bool // Redis may have the keys of an older room, which nobody could read
@@ -74,6 +76,7 @@ func startInstance(cfg nodeConfig, public, private net.Listener, log *slog.Logge
 			err = errors.Join(err, started.close())
 		}
 	}()
+	i.memory = memory.Start(log, i.memoryReserve) // before the tables are read
 	registry, process := prometheus.NewRegistry(), prometheus.NewRegistry()
 	process.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 
@@ -139,4 +142,14 @@ func startInstance(cfg nodeConfig, public, private net.Listener, log *slog.Logge
 		i.ended <- err
 	}()
 	return i, nil
+}
+
+// memoryReserve returns how many bytes the node has to keep free.
+func (i *instance) memoryReserve() uint64 {
+	select {
+	case <-i.wired:
+		return i.node.RestoreBytes()
+	default:
+		return 0
+	}
 }

@@ -46,6 +46,7 @@ type planner struct {
 	// Values that stay the same in the next plan let a room keep its gate, its pages and its
 	// connections. follow alone uses it once it runs.
 	cluster gate.Cluster
+	memory  gate.Memory
 	rooms   map[queue.RoomID]servedRoom
 
 	mu     sync.Mutex
@@ -183,7 +184,7 @@ func (p *planner) roomConfig(room *document.Room, cookie map[string]string, in s
 	v := p.valuesOf(room, cookie)
 	t := readClientTLS(v, settings.BackendCA, settings.BackendServerName, settings.BackendCert, settings.BackendKey)
 	c := proxy.RoomConfig{Name: room.Name, Strict: room.Strict, Gate: gateConfig(v, readCookieDomain(v)), Page: pageConfig(v)}
-	c.Gate.Room, c.Gate.Cluster, c.Gate.VisitorKey = in, p.cluster, p.visitorKey()
+	c.Gate.Room, c.Gate.Cluster, c.Gate.Memory, c.Gate.VisitorKey = in, p.cluster, p.memory, p.visitorKey()
 	c.Page.Template, c.Page.File = p.templates.named(settings.Page.Of(v)), p.page
 	c.Gate.SiteCommands, c.Gate.SiteHeaders = settings.OriginCommands.Of(v), settings.OriginHeaders.Of(v) == "on"
 	c.Page.RejectStatus, _ = strconv.Atoi(room.Settings["reject-status"]) // the document has checked it

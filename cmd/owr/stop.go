@@ -116,6 +116,7 @@ func (i *instance) close() error {
 	if i.access != nil {
 		i.access.Lines.Close()
 	}
+	i.memory.Close()
 	i.public.Close()
 	i.private.Close()
 	return errors.Join(errs...)

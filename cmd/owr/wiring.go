@@ -177,7 +177,7 @@ func (i *instance) proxyConfig(cfg nodeConfig, registry *prometheus.Registry) (p
 	if dir := settings.AssetsDir.Of(v); dir != "" {
 		c.Assets = asset.New(dir)
 	}
-	c.Gate.Room, c.Gate.Cluster = i.node.Room(queue.DefaultRoom), i.ready
+	c.Gate.Room, c.Gate.Cluster, c.Gate.Memory = i.node.Room(queue.DefaultRoom), i.ready, i.memory
 	files := descriptorsHere()
 	wanted := settings.MaxConns.Of(v)
 	c.MaxDescriptors, c.MaxConns = shareDescriptors(files, wanted)

@@ -73,6 +73,12 @@ type Cluster interface {
 	Keys() seal.Ring
 }
 
+// Memory is the memory of this node. Any number of goroutines may call its method.
+type Memory interface {
+	// Short reports whether the node is too near its limit to store more visitors.
+	Short() bool
+}
+
 // The values of Config.CookieSameSite: SameSite of the visitor's cookie.
 const (
 	SameSiteLax    = "lax"
@@ -106,6 +112,7 @@ type Config struct {
 	Room    Room
 	Cluster Cluster
 	Common  *Common // what the gate shares with those of other rooms; default: its own
+	Memory  Memory  // nil: it is never short
 
 	// Name is the room's name in a cluster of feature level 5. Empty: the cluster is below that
 	// level, and neither visitors nor the site hear anything of rooms.

@@ -136,7 +136,7 @@ func (g *Gate) standsNowhere(v *Visit) (Verdict, queue.Kind) {
 	// This replica has seen all that the visitor was told, and also that its slot or place ended.
 	c.gone = c.index > 0 && !c.over
 	switch {
-	case g.crowd.turnsAway():
+	case g.overloaded():
 		return shedVerdict, settled
 	case g.fullHere():
 		return Verdict{Outcome: Full, Token: c.token, Holding: HoldsNone}, settled

@@ -58,7 +58,7 @@ func (g *Gate) newcomer(v *Visit) (Verdict, queue.Kind) {
 		return out, settled
 	}
 	switch {
-	case g.crowd.turnsAway():
+	case g.overloaded():
 		return shedVerdict, settled
 	case v.who.hidden, !g.room.HasRoom():
 		return g.outside(Verdict{Outcome: Waits, Token: c.token, Tell: true, Named: true}), settled

@@ -6,6 +6,12 @@ import (
 	"time"
 )
 
+// overloaded reports whether this node lacks the time or the memory for the next new visitor. Every
+// node stores every visitor, so nodes of one size would otherwise run out of memory together.
+func (g *Gate) overloaded() bool {
+	return g.crowd.turnsAway() || g.cfg.Memory != nil && g.cfg.Memory.Short()
+}
+
 // A shedder turns new visitors away while the cluster cannot keep up with them. So the new visitors
 // that it accepts are answered in time, and active visitors notice nothing.
 //

@@ -16,7 +16,7 @@ const (
 	Full                     // the queue is full
 	Failed                   // the table would have to change, which is not possible now
 	Limited                  // too many requests from one visitor or address
-	Shed                     // a new visitor that the cluster could not decide about in time
+	Shed                     // a new visitor for which the cluster has no time or no memory
 	Works                    // WR_POW: the visitor has to work for a place, or to wait for one
 	NoCookies                // the page was given a cookie, and its poll does not bring it
 	Withheld                 // an unowned request (owner.go); new visitors are not let in either
