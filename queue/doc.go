@@ -87,8 +87,21 @@
 // Everything from Kind 11 and Setting 8 on is for clusters of feature level 5. Below it the values
 // of those settings are zero, and a table does what it did before. Its record, which is all that it
 // remembers besides visitors and settings, begins with the first entry in a form of that level. The
-// kinds from 18 on are for level 6.//
-// # Feature level 6
+// kinds from 18 on are for level 6. From that level on a table also keeps Totals, which decide
+// nothing and are not in Sum.
 //
-// From there on a table also keeps Totals, which decide nothing and are not in Sum.
+// # Reasons
+//
+//   - Among rows of one 100 ms step, the ticket decides who expires first. List order must not,
+//     because a snapshot does not keep it (I7).
+//   - A long request without a cookie is noted as KindStay, which confirms nobody. With a touch,
+//     every first visit to a slow origin would confirm itself.
+//   - Polls are noted as KindAsk, which ends no reservation. A poll from before the claim may commit
+//     after it, so only a request for a page shows that the visitor has got the answer.
+//   - KindExtend carries the sum of all extensions, so that a command sent twice counts once.
+//   - KindMoment names a time and not a mode, so it is safe beside an operator's change in any order.
+//   - A site that is down shuts the room unless a mode is set meanwhile. An earlier mode does not
+//     count, or "normal" from the start of a sale would admit visitors to a dead site.
+//   - Estimates use the time for which slots were held, not the speed of the queue. A new cap then
+//     shows at once, and not after a quarter of an hour.
 package queue
