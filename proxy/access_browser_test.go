@@ -116,7 +116,7 @@ func TestEverybodyCanUseThePage(t *testing.T) {
 	polls := func() float64 { return s.metric("owr_decisions_total", "queued") }
 	asked := polls()
 	b.do(chromedp.Evaluate[chromedp.Void](`window.dispatchEvent(new Event("online"))`))
-	eventuallyWithin(t, 20*time.Second, "it asks twice, so that it has heard the first answer", func() bool { return polls() >= asked+2 })
+	eventuallyInBrowser(t, "it asks twice, so that it has heard the first answer", func() bool { return polls() >= asked+2 })
 	if got := b.says(textOf("number")); got != before {
 		t.Errorf("the text changes while its updates are paused: %s, then %s", before, got)
 	}
@@ -137,6 +137,7 @@ func TestWhenThePageGoesIn(t *testing.T) {
 	plainOnly(t) // the browser does not know the certificate
 	for _, claim := range []string{page.ClaimVisible, page.ClaimAuto, page.ClaimButton} {
 		t.Run(claim, func(t *testing.T) {
+			t.Parallel()
 			b := openTab(t)
 			b.do(chromedp.Func(addScript(unseen)))
 			room := roomtest.New(t, 0)
@@ -151,7 +152,7 @@ func TestWhenThePageGoesIn(t *testing.T) {
 			room.Set(token, queue.View{State: queue.Released, Ticket: 9, Seen: room.Now()})
 			inside := func() bool { return room.Lookup(token).State == queue.Active }
 			if claim == page.ClaimAuto {
-				eventuallyWithin(t, 40*time.Second, "it goes in unseen", inside)
+				eventuallyInBrowser(t, "it goes in unseen", inside)
 				return
 			}
 			b.shows("it is called", textOf("headline"), "It is your turn")
@@ -162,13 +163,13 @@ func TestWhenThePageGoesIn(t *testing.T) {
 			if claim == page.ClaimButton {
 				polls := func() float64 { return s.metric("owr_decisions_total", "released") }
 				asked := polls()
-				eventuallyWithin(t, 40*time.Second, "it asks twice", func() bool { return polls() >= asked+2 })
+				eventuallyInBrowser(t, "it asks twice", func() bool { return polls() >= asked+2 })
 				if inside() {
 					t.Fatal("nobody has pressed the button, and it has taken the slot")
 				}
 				b.do(chromedp.Evaluate[chromedp.Void](`document.querySelector("#do .button").click()`))
 			}
-			eventuallyWithin(t, 20*time.Second, "it goes in", inside)
+			eventuallyInBrowser(t, "it goes in", inside)
 		})
 	}
 }
@@ -214,6 +215,6 @@ func TestThePageWithoutLocks(t *testing.T) {
 	room.Set(token, queue.View{State: queue.Queued, Position: 9})
 	b.wear(s, room.Cookie(token, 50))
 	b.do(chromedp.Navigate("http://" + s.addr + "/shop"))
-	eventuallyWithin(t, 20*time.Second, "it asks, and again", func() bool { return s.metric("owr_decisions_total", "queued") >= 3 })
+	eventuallyInBrowser(t, "it asks, and again", func() bool { return s.metric("owr_decisions_total", "queued") >= 3 })
 	b.shows("its place", textOf("number"), "9")
 }

@@ -85,6 +85,7 @@ var times = regexp.MustCompile(`(seconds":)[0-9]+\.[0-9]{6}|(time":)"20[0-9T:-]{
 // Each way of serving a request writes the same line, and the line says what the client and the
 // site have seen.
 func TestAccessLog(t *testing.T) {
+	t.Parallel()
 	const trace, secret = "0af7651916cd43dd8448eb211c80319c", "4111-1111"
 	site := func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("X-Request-Id", "of the site")
@@ -156,6 +157,7 @@ func TestAccessLog(t *testing.T) {
 
 // An answer that has an end of its own has its line too.
 func TestAccessLogOfOtherEnds(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	a, change := logged(t, "loops", func(c *Config) {
 		withEvents(c)
@@ -206,6 +208,7 @@ func TestAccessLogOfOtherEnds(t *testing.T) {
 
 // A client that is gone before the answer has its line, and so has a request that was sent twice.
 func TestAccessLogOfBrokenConnections(t *testing.T) {
+	t.Parallel()
 	for driver := range ways {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()

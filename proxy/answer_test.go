@@ -18,12 +18,13 @@ import (
 // No answer of owr's own may be kept by a cache, taken for another visitor's, or for another type.
 // Pages have a policy besides.
 func TestEveryAnswerOfItsOwn(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 1)
 	_, inside := room.Active(t)
 	_, inLine := room.Queued(t)
 	silent := rawOrigin(t, func(c net.Conn) { _, _ = c.Read(make([]byte, 1)); <-t.Context().Done() })
 	s := serve(t, room, silent, func(c *Config) {
-		c.Origin.Timeout, c.HeaderTimeout = 200*time.Millisecond, 300*time.Millisecond
+		c.Origin.Timeout, c.HeaderTimeout = time.Second, 2*time.Second
 	})
 	down := serve(t, room, "http://127.0.0.1:1", nil)
 	limited := serve(t, room, silent, func(c *Config) { c.Gate.VisitorRPS = 1 })

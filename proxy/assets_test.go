@@ -62,7 +62,7 @@ func TestAssetsInEveryWay(t *testing.T) {
 				t.Errorf("the room or the site has heard of it %d times", n)
 			}
 			if r := w.send("%s", request("GET", "/shop", "", append([]string{"Cookie: " + cookie}, driver.aside...)...)).mustAnswer("GET"); r.StatusCode != 200 || len(site.seen()) != 1 {
-				t.Errorf("the next request of a visitor inside: %d %s", r.StatusCode, r.text)
+				t.Errorf("the next request of a visitor inside: %d %.200q", r.StatusCode, r.text)
 			}
 		})
 	}
@@ -73,6 +73,6 @@ func TestAssetsWithoutADirectory(t *testing.T) {
 	site := newSite(t, nil)
 	s := serve(t, roomtest.New(t, 1), site.URL, nil)
 	if r := s.ask("GET", "/wr_assets/a.css"); r.StatusCode != 404 || len(site.seen()) != 0 {
-		t.Errorf("got %d %s", r.StatusCode, r.text)
+		t.Errorf("got %d %.200q", r.StatusCode, r.text)
 	}
 }

@@ -11,6 +11,7 @@ import (
 // An answer with a header line that cannot be read names the header in the log, and its kind in the
 // metric; never more.
 func TestBadHeadersAreNamed(t *testing.T) {
+	t.Parallel()
 	const status, rest = "HTTP/1.1 200 OK\r\nX-First: 1\r\n", "\r\nX-Last: 1\r\n\r\n"
 	for name, c := range map[string]struct {
 		lines, log string

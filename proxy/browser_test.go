@@ -3,7 +3,6 @@ package proxy
 import (
 	"context"
 	"net/http"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -20,22 +19,15 @@ import (
 func TestPageInABrowser(t *testing.T) {
 	t.Parallel()
 	plainOnly(t) // the browser does not know the certificate
-	chromium := ""
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		if path, err := exec.LookPath(name); err == nil {
-			chromium = path
-			break
-		}
-	}
-	if chromium == "" || testing.Short() {
-		t.Skip("no browser here, or -short")
-	}
 	for _, mode := range []string{page.ModeRedirect, page.ModeInline} {
-		t.Run(mode, func(t *testing.T) { followPage(t, chromium, mode) })
+		t.Run(mode, func(t *testing.T) {
+			t.Parallel()
+			followPage(t, mode)
+		})
 	}
 }
 
-func followPage(t *testing.T, chromium, mode string) {
+func followPage(t *testing.T, mode string) {
 	origin := newSite(t, func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/html")
 		_, _ = w.Write([]byte("<title>shop</title>" + r.RequestURI))
@@ -50,11 +42,8 @@ func followPage(t *testing.T, chromium, mode string) {
 		ahead = append(ahead, token)
 	}
 
-	allocator, cancel := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(chromium), chromedp.NoSandbox)...)
-	defer cancel()
-	ctx, cancel := chromedp.NewContext(allocator)
-	defer cancel()
-	ctx, cancel = context.WithTimeout(ctx, time.Minute)
+	b := openTab(t)
+	ctx, cancel := context.WithCancel(b)
 	defer cancel()
 	messages := chromedp.Console(ctx)
 	complaints := make(chan []string, 1)
@@ -71,21 +60,7 @@ func followPage(t *testing.T, chromium, mode string) {
 		complaints <- heard
 	}()
 
-	shows := func(what, expression, want string) {
-		t.Helper()
-		var got string
-		deadline := time.Now().Add(20 * time.Second)
-		for got != want && time.Now().Before(deadline) {
-			var err error
-			if got, err = chromedp.Run(ctx, chromedp.Evaluate[string](expression)); err != nil {
-				got = err.Error() // between two pages
-			}
-		}
-		if got != want {
-			t.Fatalf("%s: got %q, want %q", what, got, want)
-		}
-	}
-	text := func(id string) string { return `document.getElementById("` + id + `").textContent` }
+	shows, text := b.shows, textOf
 
 	if err := chromedp.Do(ctx, chromedp.Navigate("http://"+s.addr+"/shop?item=7&name=a%20b#part")); err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 // A connection too many takes the place of the one that was idle for the longest time.
 func TestMaxConnsClosesIdleOnes(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	s := serve(t, room, newSite(t, nil).URL, func(c *Config) { c.MaxConns = 3 })
 	var old []*wire

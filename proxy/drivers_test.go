@@ -22,6 +22,7 @@ import (
 // site, the room and the metrics get of it has to be the same: the gate decides, and its drivers
 // carry that out.
 func TestDriversAgree(t *testing.T) {
+	t.Parallel()
 	const json, poll = "Accept: application/json", "/wr_check?r=%2Fshop"
 	requests := []struct {
 		name, method, target string

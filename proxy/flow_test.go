@@ -12,10 +12,11 @@ import (
 // A body that drips, one byte well within each stall time, ends with 408, and the origin has not
 // got it for a whole one.
 func TestSlowBodyIsEnded(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	_, cookie := room.Active(t)
 	origin := newSite(t, nil)
-	s := serve(t, room, origin.URL, func(c *Config) { c.StallTimeout, c.MinRate = 500*time.Millisecond, 10_000 })
+	s := serve(t, room, origin.URL, func(c *Config) { c.StallTimeout, c.MinRate = 2*time.Second, 10_000 })
 	w := s.dial()
 	w.send("POST /upload HTTP/1.1\r\nHost: shop.test\r\nCookie: %s\r\nContent-Length: 100000\r\n\r\n", cookie)
 	stop := make(chan struct{})
@@ -51,6 +52,7 @@ func TestSlowBodyIsEnded(t *testing.T) {
 
 // Many small bodies over one connection, each of which is waited for a while, are no slow one.
 func TestSmallBodiesAreNoSlowOne(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	_, cookie := room.Active(t)
 	s := serve(t, room, newSite(t, nil).URL, func(c *Config) { c.StallTimeout, c.MinRate = time.Second, 10_000 })
@@ -100,6 +102,7 @@ const maxTestRate = 50_000_000
 
 // An origin that drips, as with server-sent events, is no slowness of its reader's.
 func TestAnAnswerInDropsIsNoSlowReader(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	_, cookie := room.Active(t)
 	origin := newSite(t, func(w http.ResponseWriter, _ *http.Request) {

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 )
 
@@ -27,7 +28,7 @@ func TestActiveVisitorReachesTheOrigin(t *testing.T) {
 	_, cookie := room.Active(t)
 	r := s.ask("GET", "/a/../b%2Fc//d?q=a+b%20c&&x=;", "Cookie: "+cookie)
 	if r.StatusCode != 200 || r.Header.Get("X-Origin") != "1" {
-		t.Fatalf("got %d %q", r.StatusCode, r.text)
+		t.Fatalf("got %d %.200q", r.StatusCode, r.text)
 	}
 	if got := origin.last(t).target; got != "/a/../b%2Fc//d?q=a+b%20c&&x=;" {
 		t.Errorf("target: got %q", got)
@@ -38,7 +39,7 @@ func TestActiveVisitorReachesTheOrigin(t *testing.T) {
 	for _, body := range []string{"abc", string(make([]byte, 300_000))} {
 		r = s.askBody("POST", "/x", body, "Cookie: "+cookie)
 		if r.StatusCode != 200 || origin.last(t).body != body {
-			t.Errorf("POST of %d bytes: got %d %q", len(body), r.StatusCode, r.text)
+			t.Errorf("POST of %d bytes: got %d %.200q", len(body), r.StatusCode, r.text)
 		}
 		w := s.dial().send("POST /x HTTP/1.1\r\nHost: a\r\nCookie: %s\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\nX-Trailer: 1\r\n\r\n", cookie, len(body), body)
 		if r := w.mustAnswer("POST"); r.StatusCode != 200 || origin.last(t).body != body || origin.last(t).header.Get("X-Trailer") != "" {
@@ -65,6 +66,7 @@ func drip(gate <-chan struct{}, head string, pieces ...string) func(net.Conn) {
 }
 
 func TestResponsesAreStreamed(t *testing.T) {
+	t.Parallel()
 	for name, origin := range map[string]struct {
 		head   string
 		pieces []string
@@ -143,10 +145,7 @@ func TestRequestBodiesAreStreamed(t *testing.T) {
 
 // Bodies pass through without gathering in memory, whatever their size.
 func TestLargeBodiesTakeLittleMemory(t *testing.T) {
-	size := int64(1 << 30)
-	if testing.Short() || raceEnabled {
-		size = 256 << 20
-	}
+	size := testenv.Size[int64](256<<20, 1<<30)
 	origin := newSite(t, func(w http.ResponseWriter, r *http.Request) {
 		n, _ := io.Copy(io.Discard, r.Body)
 		if r.Method == "POST" {
@@ -185,7 +184,7 @@ func TestLargeBodiesTakeLittleMemory(t *testing.T) {
 		t.Fatal(err)
 	}
 	if r := w.mustAnswer("POST"); r.text != fmt.Sprint(size) {
-		t.Errorf("upload: the origin got %s bytes", r.text)
+		t.Errorf("upload: the origin got %.200q bytes", r.text)
 	}
 	w.send("%s", request("GET", "/", "", "Cookie: "+cookie))
 	r, err := http.ReadResponse(w.br, nil)
@@ -212,6 +211,7 @@ type zeros struct{}
 func (zeros) Read(p []byte) (int, error) { return len(p), nil }
 
 func TestClientGoneInAnUploadNeverLooksWhole(t *testing.T) {
+	t.Parallel()
 	for name, sent := range map[string]string{
 		"length":                    "Content-Length: 10\r\n\r\nabc",
 		"chunk not finished":        "Transfer-Encoding: chunked\r\n\r\n5\r\nabc",
@@ -289,6 +289,7 @@ func TestStalledUploadIsEnded(t *testing.T) {
 }
 
 func TestClientThatReadsNothingIsEnded(t *testing.T) {
+	t.Parallel()
 	gone := make(chan struct{})
 	origin := rawOrigin(t, func(c net.Conn) {
 		if _, err := http.ReadRequest(bufio.NewReader(c)); err != nil {
@@ -350,7 +351,7 @@ func TestEarlyAnswerOfTheOrigin(t *testing.T) {
 	_, cookie := room.Active(t)
 	w := s.dial().send("POST /up HTTP/1.1\r\nHost: a\r\nCookie: %s\r\nContent-Length: 300000\r\n\r\n%s", cookie, strings.Repeat("x", 100_000))
 	if r := w.mustAnswer("POST"); r.StatusCode != 413 || r.text != "no\n" || !r.Close {
-		t.Errorf("got %d %q, close %v", r.StatusCode, r.text, r.Close)
+		t.Errorf("got %d %.200q, close %v", r.StatusCode, r.text, r.Close)
 	}
 	w.send("%s", strings.Repeat("GET /smuggled HTTP/1.1\r\nHost: a\r\n\r\n", 10))
 	if r, err := w.answer("GET"); err == nil {
@@ -360,6 +361,7 @@ func TestEarlyAnswerOfTheOrigin(t *testing.T) {
 
 // A visitor that waits: its body goes nowhere, and does not become a request.
 func TestBodyOfAWaitingVisitorIsDropped(t *testing.T) {
+	t.Parallel()
 	origin := newSite(t, nil)
 	room := roomtest.New(t, 10)
 	s := serve(t, room, origin.URL, nil)
@@ -382,7 +384,7 @@ func TestBodyOfAWaitingVisitorIsDropped(t *testing.T) {
 		}
 		r, err := w.answer("GET")
 		if c.closed != (err != nil) || !c.closed && r.text != "GET /after 0" {
-			t.Errorf("%s: the next request on the connection: got %q, %v", c.name, r.text, err)
+			t.Errorf("%s: the next request on the connection: got %.200q, %v", c.name, r.text, err)
 		}
 	}
 	for _, h := range origin.seen() {
@@ -414,7 +416,7 @@ func TestExpectContinue(t *testing.T) {
 	r := w.mustAnswer("POST")
 	ownAnswer(t, r)
 	if r.StatusCode != 429 || !strings.Contains(r.text, `"position":1`) || !r.Close {
-		t.Errorf("waiting: got %d %q", r.StatusCode, r.text)
+		t.Errorf("waiting: got %d %.200q", r.StatusCode, r.text)
 	}
 	w.send("GET /smuggled HTTP/1.1\r\nHost: a\r\nCookie: %s\r\n\r\n", active)
 	if _, err := w.answer("GET"); err == nil {
@@ -458,7 +460,7 @@ func TestResponsesWithoutABody(t *testing.T) {
 		w.send("%s", request(c.method, c.path, "", "Cookie: "+cookie))
 		r := w.mustAnswer(c.method)
 		if r.StatusCode != c.status || r.ContentLength != c.length || c.method == "HEAD" && r.text != "" {
-			t.Errorf("%s %s: got %d, length %d, %q", c.method, c.path, r.StatusCode, r.ContentLength, r.text)
+			t.Errorf("%s %s: got %d, length %d, %.200q", c.method, c.path, r.StatusCode, r.ContentLength, r.text)
 		}
 		if c.path == "/big" && len(r.Header.Get("X-Big")) != 12_000 {
 			t.Error("12 kB of response headers did not pass")
@@ -481,13 +483,13 @@ func TestHTTP10Client(t *testing.T) {
 		w := s.dial().send("GET %s HTTP/1.0\r\nHost: a\r\nCookie: %s\r\n\r\n", path, cookie)
 		r := w.mustAnswer("GET")
 		if r.text != want || len(r.TransferEncoding) > 0 || !w.ended() {
-			t.Errorf("%s: got %q, coding %v", path, r.text, r.TransferEncoding)
+			t.Errorf("%s: got %.200q, coding %v", path, r.text, r.TransferEncoding)
 		}
 	}
 	w := s.dial().send("GET /1 HTTP/1.0\r\nHost: a\r\nConnection: keep-alive\r\nCookie: %s\r\n\r\n", cookie)
 	w.mustAnswer("GET")
 	if r := w.send("GET /2 HTTP/1.0\r\nCookie: %s\r\n\r\n", cookie).mustAnswer("GET"); r.text != "two" {
-		t.Errorf("keep-alive without Host: got %q", r.text)
+		t.Errorf("keep-alive without Host: got %.200q", r.text)
 	}
 }
 
@@ -529,7 +531,7 @@ func TestPipelinedRequestsOfTwoVisitors(t *testing.T) {
 	for _, want := range []string{"GET /1 0", "", "POST /3 3", "GET /4 0"} {
 		r := w.mustAnswer("GET")
 		if r.text != want || want == "" && r.StatusCode != 302 {
-			t.Errorf("got %d %q, want %q", r.StatusCode, r.text, want)
+			t.Errorf("got %d %.200q, want %q", r.StatusCode, r.text, want)
 		}
 	}
 }
@@ -550,7 +552,7 @@ func TestHTTPSOrigin(t *testing.T) {
 	s := serve(t, room, origin.URL, func(c *Config) { c.Origin.TLS = &tls.Config{RootCAs: roots, ServerName: "example.com"} })
 	for range 2 { // the second one on the connection of the first
 		if r := s.ask("GET", "/", "Cookie: "+cookie); r.text != "over TLS" || <-name != "example.com" {
-			t.Errorf("got %d %q", r.StatusCode, r.text)
+			t.Errorf("got %d %.200q", r.StatusCode, r.text)
 		}
 	}
 	s = serve(t, room, origin.URL, nil)

@@ -335,6 +335,7 @@ func flip(cookie string, at int) string {
 }
 
 func TestGate(t *testing.T) {
+	t.Parallel()
 	origin := newSite(t, nil)
 	for _, c := range gateCases {
 		for _, mode := range []string{page.ModeRedirect, page.ModeInline} {
@@ -490,10 +491,10 @@ func (c gateCase) checkScript(t *testing.T, r reply) {
 	}
 	var p problem
 	if err := json.Unmarshal([]byte(r.text), &p); err != nil {
-		t.Fatalf("script: %v in %q", err, r.text)
+		t.Fatalf("script: %v in %.200q", err, r.text)
 	}
 	if r.Header.Get("Content-Type") != "application/problem+json" || p.Status != status || p.RetryAfter < 1 || p.Title != http.StatusText(status) || p.Type == "" {
-		t.Errorf("script: got %q as %q", r.text, r.Header.Get("Content-Type"))
+		t.Errorf("script: got %.200q as %q", r.text, r.Header.Get("Content-Type"))
 	}
 	if r.Header.Get("Retry-After") != strconv.Itoa(p.RetryAfter) {
 		t.Errorf("script: Retry-After %q, in the body %d", r.Header.Get("Retry-After"), p.RetryAfter)
@@ -543,12 +544,12 @@ func (c gateCase) checkPoll(t *testing.T, r reply) {
 		Cookie   *bool  `json:"cookie"`
 	}
 	if err := json.Unmarshal([]byte(r.text), &p); err != nil {
-		t.Fatalf("poll: %v in %q", err, r.text)
+		t.Fatalf("poll: %v in %.200q", err, r.text)
 	}
 	status := map[gate.Outcome]int{gate.Waits: 200, gate.Full: 503, gate.Failed: 503}[c.outcome]
 	word := map[gate.Outcome]string{gate.Waits: "waiting", gate.Full: "full", gate.Failed: "error"}[c.outcome]
 	if r.StatusCode != status || p.Status != word || r.Header.Get("Content-Type") != "application/json" || r.Header.Get("Retry-After") == "" {
-		t.Errorf("poll: got %d %q, want %d %s", r.StatusCode, r.text, status, word)
+		t.Errorf("poll: got %d %.200q, want %d %s", r.StatusCode, r.text, status, word)
 	}
 	if p.Position != c.position {
 		t.Errorf("poll: position: got %d, want %d", p.Position, c.position)
@@ -556,20 +557,20 @@ func (c gateCase) checkPoll(t *testing.T, r reply) {
 	switch stands := c.standing(); {
 	case c.outcome == gate.Full || stands == standsJoining || stands == standsOut:
 		if p.Stored == nil || *p.Stored {
-			t.Errorf("poll: it is not said that nothing is stored: %s", r.text)
+			t.Errorf("poll: it is not said that nothing is stored: %.200q", r.text)
 		}
 	case stands == standsUnsaid:
 		if p.Stored != nil {
-			t.Errorf("poll: said of whom nothing can be said: %s", r.text)
+			t.Errorf("poll: said of whom nothing can be said: %.200q", r.text)
 		}
 	case p.Stored == nil || !*p.Stored:
-		t.Errorf("poll: it is not said that the place is stored: %s", r.text)
+		t.Errorf("poll: it is not said that the place is stored: %.200q", r.text)
 	}
 	if p.Lost != (c.stands == standsMoved) || p.Lost && p.QueueTTL != 1800 {
-		t.Errorf("poll: lost: %s", r.text)
+		t.Errorf("poll: lost: %.200q", r.text)
 	}
 	if missing := p.Cookie != nil; missing && (*p.Cookie || !c.tell) {
-		t.Errorf("poll: cookie: %s", r.text)
+		t.Errorf("poll: cookie: %.200q", r.text)
 	}
 }
 
@@ -599,7 +600,7 @@ func TestOriginalPagesLogic(t *testing.T) {
 	jar := "Cookie: wr_token=" + s.ask("GET", "/x", "Accept: text/html").ours()
 	r := s.ask("GET", "/wr_check", jar)
 	if r.StatusCode != 200 || !strings.Contains(r.text, `"position":1`) {
-		t.Fatalf("the first poll: got %d %q", r.StatusCode, r.text)
+		t.Fatalf("the first poll: got %d %.200q", r.StatusCode, r.text)
 	}
 	jar = "Cookie: wr_token=" + r.ours()
 	room.Set(inside, queue.View{})

@@ -30,6 +30,7 @@ func alone(t *testing.T, room *roomtest.Room, target string, lines ...string) ga
 
 // TestTheGateAlone asks the gate what TestGate asks by way of a socket.
 func TestTheGateAlone(t *testing.T) {
+	t.Parallel()
 	for _, c := range gateCases {
 		t.Run(c.name, func(t *testing.T) {
 			for target, poll := range map[string]bool{"/shop?item=7": false, "/wr_check?r=%2Fshop%3Fitem%3D7": true} {

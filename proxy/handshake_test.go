@@ -145,6 +145,7 @@ func TestA101ThatAnswersAnotherHandshake(t *testing.T) {
 // Bytes that the client sends early stay here until the origin's 101, whatever its size, and an
 // origin that never says it is too slow.
 func TestNothingPassesBeforeThe101(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	early := strings.Repeat("early ", 5000)
 	answer, first := make(chan bool), make(chan []byte, 1)
@@ -223,6 +224,7 @@ func TestATunnelEndsFromTheOriginsSide(t *testing.T) {
 
 // A side that has ended may not keep the other for ever.
 func TestAHalfOpenTunnelEndsWhenItIsIdle(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	over := make(chan struct{})
 	s := serve(t, room, rawOrigin(t, func(c net.Conn) {
@@ -232,7 +234,7 @@ func TestAHalfOpenTunnelEndsWhenItIsIdle(t *testing.T) {
 			_, _ = io.Copy(io.Discard, br)
 			<-over // it does not end its own side
 		}
-	}), func(c *Config) { c.IdleTimeout = 100 * time.Millisecond })
+	}), func(c *Config) { c.IdleTimeout = time.Second })
 	defer close(over)
 	_, cookie := room.Active(t)
 	w, _ := s.upgrade("/ws", cookie, "")
@@ -245,6 +247,7 @@ func TestAHalfOpenTunnelEndsWhenItIsIdle(t *testing.T) {
 // An operator takes the slot of a visitor whose tunnel is busy in both directions: it ends within a
 // few seconds all the same.
 func TestABusyTunnelEndsWithItsSlot(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	s := serve(t, room, rawOrigin(t, echo(nil)), nil)
 	token, cookie := room.Active(t)

@@ -30,7 +30,8 @@ import (
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 )
 
-const patience = 5 * time.Second
+// patience ends a wait for something that is stuck. It is no bound on speed.
+const patience = 20 * time.Second
 
 // A stand is a server, its room, and the way to talk to it.
 type stand struct {
@@ -99,7 +100,8 @@ func serve(t testing.TB, room *roomtest.Room, origin string, change func(*Config
 	t.Helper()
 	log, registry := &lockedBuffer{}, prometheus.NewRegistry()
 	cfg := testConfig(t, room, origin)
-	cfg.Gate.DecisionTimeout, cfg.Origin.Timeout, cfg.Logger, cfg.Registerer = time.Second, 3*time.Second, textLogger(log), registry
+	// No time-out closes a connection within the patience, unless the test sets one.
+	cfg.Gate.DecisionTimeout, cfg.HeaderTimeout, cfg.Logger, cfg.Registerer = time.Second, time.Minute, textLogger(log), registry
 	if *goroutines {
 		withoutLoops(&cfg)
 	}
@@ -351,7 +353,7 @@ func (w *wire) closeWrite() {
 }
 
 func newWire(t testing.TB, c net.Conn) *wire {
-	_ = c.SetDeadline(time.Now().Add(2 * patience))
+	_ = c.SetDeadline(time.Now().Add(patience))
 	return &wire{c, t, bufio.NewReader(c)}
 }
 
@@ -371,6 +373,14 @@ func (w *wire) send(format string, args ...any) *wire {
 type reply struct {
 	*http.Response
 	text string
+}
+
+// String keeps a failure to one line, also where the body is a whole page.
+func (r reply) String() string {
+	if r.Response == nil {
+		return "no response"
+	}
+	return fmt.Sprintf("%d %.200q", r.StatusCode, r.text)
 }
 
 // answer reads one response to a request of that method.

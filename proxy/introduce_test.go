@@ -140,6 +140,7 @@ func TestTheProxyHeaderWithoutAnAddress(t *testing.T) {
 }
 
 func TestATrustedProxyHasToSendItsHeader(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	site := newSite(t, nil)
 	s := behindBalancer(t, room, site.URL, "127.0.0.1/32")
@@ -194,6 +195,7 @@ func TestTheProxyHeaderOfAStranger(t *testing.T) {
 }
 
 func TestAProxyHeaderThatDoesNotCome(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	s := behindBalancer(t, room, newSite(t, nil).URL, "127.0.0.0/8")
 	silent, half := s.dialPlain(), s.dialPlain().send("PROXY TCP4 198.")

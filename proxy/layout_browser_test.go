@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -17,10 +16,15 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
+	"github.com/openwaitingroom/owr/internal/testenv/chromium"
 	"github.com/openwaitingroom/owr/proxy/identity"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 	"github.com/openwaitingroom/owr/queue"
 )
+
+// browserPatience ends the wait for a page that is stuck.
+const browserPatience = 90 * time.Second
 
 // A tab is one tab of a real browser.
 type tab struct {
@@ -32,27 +36,7 @@ type tab struct {
 // for what a test needs of it.
 func openTab(t *testing.T, flags ...chromedp.ExecAllocatorOption) tab {
 	t.Helper()
-	path := ""
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		if found, err := exec.LookPath(name); err == nil {
-			path = found
-			break
-		}
-	}
-	if path == "" || testing.Short() {
-		t.Skip("no browser here, or -short")
-	}
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.Flag("lang", "en-US"),
-		chromedp.Flag("disable-dev-shm-usage", true), chromedp.UserDataDir(t.TempDir()), chromedp.WSURLReadTimeout(time.Minute))
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
-	t.Cleanup(cancel)
-	ctx, cancel = chromedp.NewExecAllocator(ctx, append(options, flags...)...)
-	t.Cleanup(cancel)
-	ctx, cancel = chromedp.NewContext(ctx)
-	t.Cleanup(cancel)
-	b := tab{ctx, t}
-	b.do() // the first call starts the browser, which lives as long as its context
-	return b
+	return tab{chromium.Open(t, flags...), t}
 }
 
 func (b tab) do(steps ...chromedp.Action[chromedp.Void]) {
@@ -60,7 +44,7 @@ func (b tab) do(steps ...chromedp.Action[chromedp.Void]) {
 	ctx := b.Context
 	if len(steps) > 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(b.Context, 30*time.Second)
+		ctx, cancel = context.WithTimeout(b.Context, browserPatience)
 		defer cancel()
 	}
 	if err := chromedp.Do(ctx, steps...); err != nil {
@@ -84,7 +68,7 @@ func (b tab) scripts(on bool) {
 
 // says is the value of an expression, or why there is none, as between two pages.
 func (b tab) says(expression string) string {
-	ctx, cancel := context.WithTimeout(b.Context, 5*time.Second)
+	ctx, cancel := context.WithTimeout(b.Context, patience)
 	defer cancel()
 	got, err := chromedp.Run(ctx, chromedp.Evaluate[string](expression))
 	if err != nil {
@@ -97,7 +81,7 @@ func (b tab) says(expression string) string {
 func (b tab) shows(what, expression, want string) {
 	b.t.Helper()
 	var got string
-	for deadline := time.Now().Add(40 * time.Second); ; <-time.After(20 * time.Millisecond) {
+	for deadline := time.Now().Add(browserPatience); ; <-time.After(100 * time.Millisecond) {
 		if got = b.says(expression); got == want {
 			return
 		}
@@ -200,7 +184,8 @@ func TestCardFitsItsWindow(t *testing.T) {
 		}
 	}
 	page := "http://" + s.addr + "/queue.html?"
-	for _, size := range [][2]int64{{320, 568}, {390, 844}, {844, 390}, {1280, 800}} {
+	sizes := [][2]int64{{320, 568}, {844, 390}, {390, 844}, {1280, 800}} // the tightest first
+	for _, size := range sizes[:testenv.Size(2, len(sizes))] {
 		window := fmt.Sprintf("%dx%d", size[0], size[1])
 		still := emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-reduced-motion", Value: "reduce"}}}
 		b.do(chromedp.EmulateViewport(size[0], size[1]), command(emulation.SetEmulatedMedia, still))

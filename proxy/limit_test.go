@@ -125,7 +125,7 @@ func TestPollRPS(t *testing.T) {
 		t.Errorf("a hundred polls at once: got %v", counts)
 	}
 	if last.Header.Get("Retry-After") == "" || !strings.Contains(last.text, `"status":"limited"`) || !strings.Contains(last.text, `"position":1`) {
-		t.Errorf("got Retry-After %q, %s", last.Header.Get("Retry-After"), last.text)
+		t.Errorf("got Retry-After %q, %.200q", last.Header.Get("Retry-After"), last.text)
 	}
 	if n := len(room.Commands()); n > 0 {
 		t.Errorf("%d commands were submitted", n)

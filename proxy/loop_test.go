@@ -131,7 +131,7 @@ func TestLoopLeavesTheRest(t *testing.T) {
 			text = ""
 			got, want := w.mustAnswer(method), beside.mustAnswer(method)
 			if got.StatusCode != want.StatusCode || got.text != want.text || got.Close != want.Close {
-				t.Errorf("%s: got %d %q, close %v; want %d %q, close %v", name, got.StatusCode, got.text, got.Close, want.StatusCode, want.text, want.Close)
+				t.Errorf("%s: got %d %.200q, close %v; want %d %.200q, close %v", name, got.StatusCode, got.text, got.Close, want.StatusCode, want.text, want.Close)
 			}
 		}
 		w.Close()
@@ -223,6 +223,7 @@ func (c *hangUpOn) Read(p []byte) (int, error) {
 }
 
 func TestLoopAndABrokenOrigin(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		answer string
 		closes bool
@@ -241,6 +242,7 @@ func TestLoopAndABrokenOrigin(t *testing.T) {
 		"a head too long": {"HTTP/1.1 200 OK\r\nX-Big: " + strings.Repeat("a", 70000) + "\r\n\r\n", false, 502},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			good, bad := "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok", atomic.Bool{}
 			origin := rawOrigin(t, func(conn net.Conn) {
 				answers("", false)(&answersWith{Conn: conn, text: func() (string, bool) {
@@ -251,14 +253,14 @@ func TestLoopAndABrokenOrigin(t *testing.T) {
 				}})
 			})
 			room := roomtest.New(t, 10)
-			s := serve(t, room, origin, func(cfg *Config) { cfg.Loops, cfg.Origin.Timeout = 1, 300*time.Millisecond })
+			s := serve(t, room, origin, func(cfg *Config) { cfg.Loops, cfg.Origin.Timeout = 1, 2*time.Second })
 			w := inLoop(t, room, s)
 			w.get("/").mustAnswer("GET")
 			bad.Store(true)
 			r, err := w.get("/").answer("GET")
 			switch {
 			case c.status == 0 && err == nil:
-				t.Errorf("it looks whole: %d %q", r.StatusCode, r.text)
+				t.Errorf("it looks whole: %d %.200q", r.StatusCode, r.text)
 			case c.status != 0 && (err != nil || r.StatusCode != c.status):
 				t.Errorf("got %v, %v; want %d", r.Response, err, c.status)
 			}
@@ -267,11 +269,11 @@ func TestLoopAndABrokenOrigin(t *testing.T) {
 			}
 			bad.Store(false)
 			if r := s.ask("GET", "/", "Cookie: "+w.cookie); r.StatusCode != 200 || r.text != "ok" {
-				t.Errorf("the next request: %d %q", r.StatusCode, r.text)
+				t.Errorf("the next request: %d %.200q", r.StatusCode, r.text)
 			}
 			if c.status != 0 {
 				if r := w.get("/").mustAnswer("GET"); r.StatusCode != 200 || r.text != "ok" {
-					t.Errorf("the next request of the same client: %d %q", r.StatusCode, r.text)
+					t.Errorf("the next request of the same client: %d %.200q", r.StatusCode, r.text)
 				}
 			}
 			eventually(t, "nothing is in flight", func() bool { return s.metric("owr_requests_in_flight") == 0 })
@@ -302,12 +304,13 @@ func TestLoopAndUnaskedBytes(t *testing.T) {
 	w := inLoop(t, room, s)
 	for range 50 {
 		if r := w.get("/").mustAnswer("GET"); r.text != "ok" {
-			t.Fatalf("got %q", r.text)
+			t.Fatalf("got %.200q", r.text)
 		}
 	}
 }
 
 func TestLoopEndsItsClients(t *testing.T) {
+	t.Parallel()
 	gate := make(chan struct{})
 	origin := newSite(t, func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/wait" {
@@ -315,7 +318,7 @@ func TestLoopEndsItsClients(t *testing.T) {
 		}
 	})
 	room := roomtest.New(t, 10)
-	s := serve(t, room, origin.URL, func(c *Config) { c.Loops, c.IdleTimeout = 1, 300*time.Millisecond })
+	s := serve(t, room, origin.URL, func(c *Config) { c.Loops, c.IdleTimeout = 1, 2*time.Second })
 	idle := inLoop(t, room, s)
 	if !idle.ended() {
 		t.Error("an idle connection outlives the idle time")
@@ -479,7 +482,7 @@ func TestLoopAnswersPolls(t *testing.T) {
 	poll()
 	w.mustBeInLoop()
 	if r := poll(); r.StatusCode != 200 || !strings.Contains(r.text, `"position":1`) || r.Header.Get("Retry-After") == "" {
-		t.Errorf("waiting: %d %q", r.StatusCode, r.text)
+		t.Errorf("waiting: %d %.200q", r.StatusCode, r.text)
 	}
 	room.Do(func(r *roomtest.Room) {
 		v := r.Views[tokenOf(cookie)]
@@ -488,7 +491,7 @@ func TestLoopAnswersPolls(t *testing.T) {
 		r.SubmitErr = roomtest.ErrNoQuorum
 	})
 	if r := poll(); r.StatusCode != 200 || !strings.Contains(r.text, `"position":1`) {
-		t.Errorf("absent, and the cluster cannot say: %d %q", r.StatusCode, r.text)
+		t.Errorf("absent, and the cluster cannot say: %d %.200q", r.StatusCode, r.text)
 	}
 	room.Do(func(r *roomtest.Room) {
 		delete(r.Views, inside)
@@ -496,7 +499,7 @@ func TestLoopAnswersPolls(t *testing.T) {
 		r.Views[tokenOf(cookie)] = queue.View{State: queue.Released, Ticket: 1}
 	})
 	if r := poll(); r.StatusCode != 503 || !strings.Contains(r.text, "error") {
-		t.Errorf("released, and the cluster cannot say: %d %q", r.StatusCode, r.text)
+		t.Errorf("released, and the cluster cannot say: %d %.200q", r.StatusCode, r.text)
 	}
 	room.Do(func(r *roomtest.Room) { r.SubmitErr = nil })
 	if r := poll(); r.StatusCode != 302 || r.Header.Get("Location") != "/shop" || r.ours() == "" {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/openwaitingroom/owr/internal/freeport"
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/proxy/page"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 )
@@ -43,10 +44,7 @@ http {
 // cachingProxy is a stand that is reached through an nginx with a cache of its own.
 func cachingProxy(t *testing.T, behind *stand) (front *stand, cache string) {
 	t.Helper()
-	nginx, err := exec.LookPath("nginx")
-	if err != nil {
-		t.Skip("nginx is missing")
-	}
+	nginx := testenv.Program(t, "nginx")
 	address, dir := freeport.Address(t), t.TempDir()
 	path := filepath.Join(dir, "nginx.conf")
 	if err := os.WriteFile(path, fmt.Appendf(nil, cachingNginx, dir, address, behind.addr), 0o600); err != nil {
@@ -79,6 +77,7 @@ func cachingProxy(t *testing.T, behind *stand) (front *stand, cache string) {
 // W35: behind a shared cache with its default rules each visitor has a token and an answer of its
 // own. The cache keeps the answers that the site lets it keep.
 func TestNothingOfOursIsInASharedCache(t *testing.T) {
+	t.Parallel()
 	plainOnly(t) // the cache asks in plain text
 	for _, mode := range []string{page.ModeRedirect, page.ModeInline} {
 		t.Run(mode, func(t *testing.T) {
@@ -115,7 +114,7 @@ func TestNothingOfOursIsInASharedCache(t *testing.T) {
 			for _, who := range []string{"a", "b"} {
 				r := front.ask("GET", "/first", "X-Who: "+who)
 				if r.StatusCode != 200 || r.ours() == "" || tokens[r.ours()] || r.text != "for "+who {
-					t.Errorf("%s: %d %q, %q", who, r.StatusCode, r.text, r.ours())
+					t.Errorf("%s: %d %.200q, %q", who, r.StatusCode, r.text, r.ours())
 				}
 				tokens[r.ours()] = true
 			}

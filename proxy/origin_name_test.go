@@ -100,14 +100,14 @@ func TestOriginMoves(t *testing.T) {
 	_, cookie := room.Active(t)
 	s := serve(t, room, "http://site.example:"+port, func(c *Config) { c.Loops = 1 })
 	if r := s.ask("GET", "/", "Cookie: "+cookie); r.text != "old" {
-		t.Fatalf("first: %d %q", r.StatusCode, r.text)
+		t.Fatalf("first: %d %.200q", r.StatusCode, r.text)
 	}
 	n.address.Store(&second)
 	if r := s.ask("GET", "/", "Cookie: "+cookie); r.text != "old" {
-		t.Errorf("a connection that works is used on: %d %q", r.StatusCode, r.text)
+		t.Errorf("a connection that works is used on: %d %.200q", r.StatusCode, r.text)
 	}
 	old.Close()
 	if r := s.ask("GET", "/", "Cookie: "+cookie); r.text != "new" {
-		t.Errorf("after the old one has gone: %d %q, asked %d times", r.StatusCode, r.text, n.asked.Load())
+		t.Errorf("after the old one has gone: %d %.200q, asked %d times", r.StatusCode, r.text, n.asked.Load())
 	}
 }

@@ -20,6 +20,7 @@ import (
 
 // A fault of the origin costs one request, and the next visitor gets its own answer.
 func TestHostileOrigins(t *testing.T) {
+	t.Parallel()
 	const ok = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
 	const evil = "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nevil\n"
 	for _, c := range []struct {
@@ -60,9 +61,13 @@ func TestHostileOrigins(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			origin := rawOrigin(t, hostile(c.answer, c.then))
+			site := rawOrigin(t, hostile(c.answer, c.then))
 			room := roomtest.New(t, 10)
-			s := serve(t, room, origin, func(cfg *Config) { cfg.Origin.Timeout = 300 * time.Millisecond })
+			s := serve(t, room, site, func(cfg *Config) {
+				if c.fault == origin.FaultTimeout {
+					cfg.Origin.Timeout = 2 * time.Second
+				}
+			})
 			_, cookie := room.Active(t)
 			w := s.dial().send("%s", request("GET", "/bad", "", "Cookie: "+cookie))
 			r, err := w.answer("GET")
@@ -73,7 +78,7 @@ func TestHostileOrigins(t *testing.T) {
 					got = r.Status[:3]
 					ownAnswer(t, r)
 					if strings.Contains(r.text, "127.0.0.1") || strings.Contains(r.text, "origin") {
-						t.Errorf("the error page tells internals: %q", r.text)
+						t.Errorf("the error page tells internals: %.200q", r.text)
 					}
 				}
 			}
@@ -88,7 +93,7 @@ func TestHostileOrigins(t *testing.T) {
 			}
 			for range 2 {
 				if r := s.ask("GET", "/good", "Cookie: "+cookie); r.text != "fine" {
-					t.Errorf("the next request: got %d %q", r.StatusCode, r.text)
+					t.Errorf("the next request: got %d %.200q", r.StatusCode, r.text)
 				}
 			}
 		})
@@ -132,7 +137,7 @@ func TestOriginUnreachable(t *testing.T) {
 	token, cookie := room.Active(t)
 	page := s.ask("GET", "/", "Cookie: "+cookie, "Accept: text/html")
 	if page.StatusCode != 502 || !strings.Contains(page.text, "<h1") || page.Header.Get("Content-Security-Policy") == "" {
-		t.Errorf("navigation: got %d %q", page.StatusCode, page.text)
+		t.Errorf("navigation: got %d %.200q", page.StatusCode, page.text)
 	}
 	r := s.askBody("POST", "/", "abc", "Cookie: "+cookie)
 	if r.StatusCode != 502 || r.Header.Get("Content-Type") != typeProblem {
@@ -219,7 +224,7 @@ func TestStaleConnectionsAreNotUsed(t *testing.T) {
 		s.ask("GET", "/first", "Cookie: "+cookie)
 		<-done
 		if r := s.askBody("POST", "/second", "abc", "Cookie: "+cookie); r.StatusCode != 200 || r.text != "ok" {
-			t.Errorf("%s: got %d %q", name, r.StatusCode, r.text)
+			t.Errorf("%s: got %d %.200q", name, r.StatusCode, r.text)
 		}
 	}
 }

@@ -22,7 +22,7 @@ func TestNoQuorumHolds(t *testing.T) {
 	room.Lost(true)
 	r := s.ask("GET", "/wr_check", "Cookie: "+waiting)
 	if r.StatusCode != 200 || !strings.Contains(r.text, `"position":1`) || !strings.Contains(r.text, `"no_quorum":true`) {
-		t.Errorf("a poll: got %d %s", r.StatusCode, r.text)
+		t.Errorf("a poll: got %d %.200q", r.StatusCode, r.text)
 	}
 	r = s.ask("GET", "/", "Cookie: "+waiting, "Accept: text/html")
 	if r.StatusCode != 503 || !strings.Contains(r.text, headlineStill+"</h1>") || !strings.Contains(r.text, hintStill+"</p>") || !strings.Contains(r.text, "You are next") {
@@ -30,14 +30,14 @@ func TestNoQuorumHolds(t *testing.T) {
 	}
 	r = s.ask("GET", "/", "Cookie: "+waiting, "Accept: application/json")
 	if r.StatusCode != 429 || !strings.Contains(r.text, standsStill) {
-		t.Errorf("a script's request: got %d %s", r.StatusCode, r.text)
+		t.Errorf("a script's request: got %d %.200q", r.StatusCode, r.text)
 	}
 	if r = s.ask("GET", "/", "Accept: text/html"); r.StatusCode != 503 || !strings.Contains(r.text, headlineBlind+"</h1>") || !strings.Contains(r.text, notInLine) {
 		t.Errorf("a newcomer: got %d", r.StatusCode)
 	}
 	room.Lost(false)
 	if r := s.ask("GET", "/wr_check", "Cookie: "+waiting); strings.Contains(r.text, "no_quorum") {
-		t.Errorf("with a majority again: got %s", r.text)
+		t.Errorf("with a majority again: got %.200q", r.text)
 	}
 }
 
@@ -120,6 +120,7 @@ func (r *watched) Lookup(t queue.Token) queue.View {
 // A tunnel of somebody who passes without a slot lasts as long as that does. Bytes in it are a sign
 // of life, and looking at it is none.
 func TestNoQuorumTunnels(t *testing.T) {
+	t.Parallel()
 	room := &watched{Room: roomtest.New(t, 1)}
 	var passed atomic.Int64 // nanoseconds
 	s := serve(t, room.Room, rawOrigin(t, echo(nil)), func(c *Config) {

@@ -15,6 +15,7 @@ import (
 // No request that could not bring the cookie takes a slot or gets one, whatever the room is like
 // and whichever way it is served. With room it passes; without, only what has to pass does.
 func TestUnownedRequestsTakeNothing(t *testing.T) {
+	t.Parallel()
 	for _, slots := range []int{0, 5} {
 		for _, c := range roomtest.Unowned {
 			t.Run(fmt.Sprintf("%d slots/%s", slots, c.Name), func(t *testing.T) {
@@ -25,7 +26,7 @@ func TestUnownedRequestsTakeNothing(t *testing.T) {
 				passes := slots > 0 && c.Kind != "form" && c.Kind != "prefetch" || c.Kind == "preflight" || c.Kind == "site_file"
 				switch {
 				case passes && r.Header.Get("X-Origin") != "1":
-					t.Errorf("it did not pass: %d %s", r.StatusCode, r.text)
+					t.Errorf("it did not pass: %d %.200q", r.StatusCode, r.text)
 				case !passes && len(site.seen()) > 0:
 					t.Errorf("the site has seen it")
 				case !passes && c.Kind == "form" && r.StatusCode != 200:
@@ -53,6 +54,7 @@ func TestUnownedRequestsTakeNothing(t *testing.T) {
 
 // A visitor that does bring its cookie is the same one in all of these.
 func TestOwnedByTheCookie(t *testing.T) {
+	t.Parallel()
 	for _, c := range roomtest.Unowned {
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
@@ -60,7 +62,7 @@ func TestOwnedByTheCookie(t *testing.T) {
 			s := serve(t, room, site.URL, nil)
 			_, cookie := room.Active(t)
 			if r := s.askBody(c.Method, c.Target, c.Body, append([]string{"Cookie: " + cookie}, c.Lines...)...); r.Header.Get("X-Origin") != "1" {
-				t.Errorf("got %d %s", r.StatusCode, r.text)
+				t.Errorf("got %d %.200q", r.StatusCode, r.text)
 			}
 			if got := s.metric("owr_unowned_requests_total", c.Kind); got != 0 {
 				t.Errorf("counted as nobody's")
@@ -118,7 +120,7 @@ func TestAFormOfAnotherSiteIsSentAgain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := bankPost(s, body)
 			if r.StatusCode != 200 || r.ours() != "" {
-				t.Fatalf("got %d, cookie %q, %s", r.StatusCode, r.ours(), r.text)
+				t.Fatalf("got %d, cookie %q, %.200q", r.StatusCode, r.ours(), r.text)
 			}
 			checkAgain(t, r)
 			want, _ := url.ParseQuery(strings.NewReplacer("100%&", "100%25&", "%zz", "%25zz", "c=%4", "c=%254").Replace(body))
@@ -227,7 +229,7 @@ func TestAFormThatCannotBeSentAgain(t *testing.T) {
 			s := serve(t, room, newSite(t, nil).URL, nil)
 			r := s.askBody("POST", "/pay/return", c.body, c.kind, roomtest.BrowserAccept, "Sec-Fetch-Mode: navigate", "Sec-Fetch-Site: cross-site")
 			if r.StatusCode != 429 || !strings.Contains(r.text, "has not reached the site") || r.ours() != "" || r.Header.Get("Retry-After") == "" {
-				t.Errorf("got %d %s", r.StatusCode, r.text)
+				t.Errorf("got %d %.200q", r.StatusCode, r.text)
 			}
 			if got := room.Commands(); len(got) > 0 {
 				t.Errorf("submitted %v", got)
@@ -250,7 +252,7 @@ func TestAFormsConnection(t *testing.T) {
 	w := s.dial()
 	w.send("%s%s", request("POST", "/a", "x=1", lines...), request("GET", "/b", "", "Cookie: "+cookie))
 	if r := w.mustAnswer("POST"); hiddenFields(t, r).Get("x") != "1" {
-		t.Errorf("got %d %s", r.StatusCode, r.text)
+		t.Errorf("got %d %.200q", r.StatusCode, r.text)
 	}
 	if r := w.mustAnswer("GET"); r.Header.Get("X-Origin") != "1" {
 		t.Errorf("behind it: got %d", r.StatusCode)
@@ -262,7 +264,7 @@ func TestAFormsConnection(t *testing.T) {
 	}
 	w.send("y=2")
 	if r := w.mustAnswer("POST"); hiddenFields(t, r).Get("y") != "2" {
-		t.Errorf("with leave: got %d %s", r.StatusCode, r.text)
+		t.Errorf("with leave: got %d %.200q", r.StatusCode, r.text)
 	}
 	w = s.dial()
 	w.send("%sx=", request("POST", "/a", "", append(lines, "Content-Length: 300")...))
@@ -278,7 +280,7 @@ func TestALinkOfAnotherSiteWithStrict(t *testing.T) {
 	s := serve(t, room, site.URL, func(c *Config) { c.Gate.CookieSameSite = gate.SameSiteStrict })
 	r := s.ask("GET", "/offer?a=1", roomtest.BrowserAccept, "Sec-Fetch-Mode: navigate", "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: document")
 	if r.StatusCode != 200 || r.ours() != "" || !strings.Contains(r.text, `method="get"`) || !strings.Contains(r.text, `<meta http-equiv="refresh" content="0">`) {
-		t.Errorf("got %d %s", r.StatusCode, r.text)
+		t.Errorf("got %d %.200q", r.StatusCode, r.text)
 	}
 	checkAgain(t, r)
 	if got := room.Commands(); len(got)+len(site.seen()) > 0 {
@@ -337,7 +339,7 @@ func TestAFormOfThisSiteThatHasToWait(t *testing.T) {
 			}
 			if r.StatusCode != c.status || r.Header.Get("Content-Type") != typeHTML || !strings.Contains(r.text, "your form is still there when you go back") ||
 				r.Header.Get("Retry-After") == "" || len(site.seen()) > 0 {
-				t.Errorf("%s: got %d %s %s", name, r.StatusCode, r.Header.Get("Content-Type"), r.text)
+				t.Errorf("%s: got %d %s %.200q", name, r.StatusCode, r.Header.Get("Content-Type"), r.text)
 			}
 			if strings.Contains(r.text, "refresh") {
 				t.Errorf("%s: the page reloads, and the form is lost", name)

@@ -60,6 +60,7 @@ func TestQueuePage(t *testing.T) {
 // A browser without scripts comes back as often as the page's script would: soon for a first place,
 // and at the pace of the line then.
 func TestRefreshWithoutScripts(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 1)
 	s := serve(t, room, newSite(t, nil).URL, func(c *Config) { c.Page.QueueMode = page.ModeInline })
 	refresh := regexp.MustCompile(`http-equiv="refresh" content="(\d+);`)
@@ -124,7 +125,7 @@ func TestCustomPage(t *testing.T) {
 	r := s.ask("GET", "/queue.html?r=/a&p=3")
 	for _, want := range []string{`;url=/a"`, "3 2 people ahead of you 100% {{other}}"} {
 		if !strings.Contains(r.text, want) {
-			t.Errorf("%q is missing in %q", want, r.text)
+			t.Errorf("%q is missing in %.200q", want, r.text)
 		}
 	}
 	policy := r.Header.Get("Content-Security-Policy")
@@ -147,6 +148,6 @@ func TestFullPage(t *testing.T) {
 	r := s.ask("GET", "/x", "Accept: text/html")
 	ownAnswer(t, r)
 	if r.StatusCode != 503 || !strings.Contains(r.text, `http-equiv="refresh" content="30;url=/x"`) || strings.Contains(r.text, "<script") {
-		t.Errorf("got %d %q", r.StatusCode, r.text)
+		t.Errorf("got %d %.200q", r.StatusCode, r.text)
 	}
 }

@@ -28,6 +28,15 @@ import (
 func TestLongAddressesInABrowser(t *testing.T) {
 	t.Parallel()
 	plainOnly(t) // the browser does not know the certificate
+	for _, mode := range []string{page.ModeRedirect, page.ModeInline} {
+		t.Run(mode, func(t *testing.T) {
+			t.Parallel()
+			followLongAddresses(t, mode)
+		})
+	}
+}
+
+func followLongAddresses(t *testing.T, mode string) {
 	b := openTab(t)
 	var asked atomic.Pointer[string]
 	site := newSite(t, func(w http.ResponseWriter, r *http.Request) {
@@ -37,33 +46,31 @@ func TestLongAddressesInABrowser(t *testing.T) {
 		w.Header().Set("Content-Type", "text/html")
 		_, _ = w.Write([]byte("<title>shop</title>"))
 	})
-	for _, mode := range []string{page.ModeRedirect, page.ModeInline} {
-		for _, scripts := range []bool{true, false} {
-			b.scripts(scripts)
-			for _, which := range []string{"a path of escapes", "a long query", "its own words"} {
-				if !scripts && which != "its own words" {
-					continue // such a page asks every 20 seconds
-				}
-				name, target := fmt.Sprintf("%s, scripts %v, %s", mode, scripts, which), roomtest.LongTargets[which]
-				asked.Store(new(string))
-				room := roomtest.New(t, 0)
-				s := serve(t, room, site.URL, func(c *Config) { c.Gate.Name, c.Page.QueueMode = "default", mode })
-				room.Do(func(r *roomtest.Room) { r.Limit.QueueAbsent = 3 * time.Second }) // asks once a second
-				b.do(command(network.ClearBrowserCookies, struct{}{}), chromedp.Navigate("http://"+s.addr+target+"#part"))
-				eventuallyWithin(t, 20*time.Second, name+": it is in line", func() bool { return room.Waiting() == 1 })
-				b.shows(name+": its place", textOf("number"), "1")
-				room.Release()
-				b.shows(name+": it is inside", "document.title", "shop")
-				want := target
-				if scripts {
-					want += "#part"
-				}
-				if got := strings.TrimPrefix(b.says("location.href"), "http://"+s.addr); got != want && (scripts || mode != page.ModeInline || got != target+"#part") {
-					t.Errorf("%s: it is at %d bytes, %.80q", name, len(got), got)
-				}
-				if got := *asked.Load(); got != target {
-					t.Errorf("%s: the site was asked for %d bytes, %.80q", name, len(got), got)
-				}
+	for _, scripts := range []bool{true, false} {
+		b.scripts(scripts)
+		for _, which := range []string{"a path of escapes", "a long query", "its own words"} {
+			if !scripts && which != "its own words" {
+				continue // such a page asks every 20 seconds
+			}
+			name, target := fmt.Sprintf("%s, scripts %v, %s", mode, scripts, which), roomtest.LongTargets[which]
+			asked.Store(new(string))
+			room := roomtest.New(t, 0)
+			s := serve(t, room, site.URL, func(c *Config) { c.Gate.Name, c.Page.QueueMode = "default", mode })
+			room.Do(func(r *roomtest.Room) { r.Limit.QueueAbsent = 3 * time.Second }) // asks once a second
+			b.do(command(network.ClearBrowserCookies, struct{}{}), chromedp.Navigate("http://"+s.addr+target+"#part"))
+			eventuallyInBrowser(t, name+": it is in line", func() bool { return room.Waiting() == 1 })
+			b.shows(name+": its place", textOf("number"), "1")
+			room.Release()
+			b.shows(name+": it is inside", "document.title", "shop")
+			want := target
+			if scripts {
+				want += "#part"
+			}
+			if got := strings.TrimPrefix(b.says("location.href"), "http://"+s.addr); got != want && (scripts || mode != page.ModeInline || got != target+"#part") {
+				t.Errorf("%s: it is at %d bytes, %.80q", name, len(got), got)
+			}
+			if got := *asked.Load(); got != target {
+				t.Errorf("%s: the site was asked for %d bytes, %.80q", name, len(got), got)
 			}
 		}
 	}
@@ -116,6 +123,7 @@ func TestPageWithoutItsCookieInABrowser(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			b := openTab(t, append(c.flags, chromedp.Flag("host-resolver-rules", "MAP *.test 127.0.0.1"))...)
 			room := roomtest.New(t, 0)
 			s := serve(t, room, newSite(t, nil).URL, c.config)
@@ -156,7 +164,7 @@ func TestPageWithoutItsCookieInABrowser(t *testing.T) {
 func (b tab) frame(prefix string) tab {
 	b.t.Helper()
 	var found target.ID
-	eventuallyWithin(b.t, 20*time.Second, "the frame is there", func() bool {
+	eventuallyInBrowser(b.t, "the frame is there", func() bool {
 		all, err := chromedp.Targets(b)
 		if err != nil {
 			b.t.Fatal(err)
@@ -271,12 +279,12 @@ func TestSiteErrorsInABrowser(t *testing.T) {
 		}
 		b.shows("the page says what the matter is", "document.title", "The site cannot be reached")
 		b.shows("and promises nothing", `String(document.body.innerText.indexOf("kept"))`, "-1")
-		eventuallyWithin(t, 30*time.Second, "it asks again by itself, and again", func() bool { return asked.Load() >= 3 })
+		eventuallyInBrowser(t, "it asks again by itself, and again", func() bool { return asked.Load() >= 3 })
 		if scripts {
 			b.shows("the button", textOf("again"), "Try again now")
 			before := asked.Load()
 			b.do(chromedp.Evaluate[chromedp.Void](`sessionStorage.setItem("wr:tries", "40 " + Date.now()); document.getElementById("again").click()`))
-			eventuallyWithin(t, 20*time.Second, "it asks at once", func() bool { return asked.Load() > before })
+			eventuallyInBrowser(t, "it asks at once", func() bool { return asked.Load() > before })
 			b.shows("and counts", `String(Number((sessionStorage.getItem("wr:tries") || "").split(" ")[0]) > 0)`, "true")
 		}
 		down.Store(false)

@@ -52,6 +52,7 @@ func loginOrigin(scheme string) func(net.Conn) {
 }
 
 func TestLoginsOfAConnectionStayWithTheirClient(t *testing.T) {
+	t.Parallel()
 	for _, scheme := range []string{"NTLM", "Negotiate", "nTLM"} {
 		for _, method := range []string{"GET", "HEAD", "POST"} {
 			t.Run(scheme+" "+method, func(t *testing.T) {
@@ -82,17 +83,17 @@ func TestLoginsOfAConnectionStayWithTheirClient(t *testing.T) {
 					for range 2 { // eight requests of others, between all steps
 						_, bobs := room.Active(t)
 						if r := s.ask("GET", "/", "Cookie: "+bobs); r.StatusCode != 401 {
-							t.Fatalf("after step %d another visitor gets %d %q", i, r.StatusCode, r.text)
+							t.Fatalf("after step %d another visitor gets %d %.200q", i, r.StatusCode, r.text)
 						}
 					}
 				}
 				if r := alice.send("%s", request("GET", "/", "", "Cookie: "+alices)).mustAnswer("GET"); r.text != "hello alice" {
-					t.Errorf("the one who has logged in gets %d %q", r.StatusCode, r.text)
+					t.Errorf("the one who has logged in gets %d %.200q", r.StatusCode, r.text)
 				}
 				_ = alice.Close()
 				eventually(t, "the login ends with its client", func() bool { return s.metric("owr_pinned_connections") == 0 })
 				if r := s.ask("GET", "/", "Cookie: "+alices); r.StatusCode != 401 {
-					t.Errorf("a new connection of the same visitor gets %d %q", r.StatusCode, r.text)
+					t.Errorf("a new connection of the same visitor gets %d %.200q", r.StatusCode, r.text)
 				}
 			})
 		}
@@ -113,7 +114,7 @@ func TestLoginsBehindAProxyThatSharesItsConnection(t *testing.T) {
 	}
 	ask(alices, "192.0.2.1", "Authorization: NTLM type1")
 	if r := ask(alices, "192.0.2.1", "Authorization: NTLM type3-alice"); r.text != "hello alice" {
-		t.Fatalf("the login: got %d %q", r.StatusCode, r.text)
+		t.Fatalf("the login: got %d %.200q", r.StatusCode, r.text)
 	}
 	for _, next := range []struct{ name, cookie, from string }{
 		{"another visitor", bobs, "192.0.2.2"},
@@ -121,7 +122,7 @@ func TestLoginsBehindAProxyThatSharesItsConnection(t *testing.T) {
 		{"the first one, after that", alices, "192.0.2.1"},
 	} {
 		if r := ask(next.cookie, next.from); r.StatusCode != 401 {
-			t.Errorf("%s: got %d %q", next.name, r.StatusCode, r.text)
+			t.Errorf("%s: got %d %.200q", next.name, r.StatusCode, r.text)
 		}
 	}
 }

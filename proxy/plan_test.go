@@ -28,6 +28,7 @@ func (h *house) without() (route.Config, []RoomConfig) {
 // TestRequestsKeepTheirRoom changes the plan a hundred times while requests of every kind are under
 // way in a room that comes and goes, and others come all the time.
 func TestRequestsKeepTheirRoom(t *testing.T) {
+	t.Parallel()
 	for driver, d := range ways {
 		t.Run(driver, func(t *testing.T) {
 			h := newHouse(t, d.change)
@@ -70,7 +71,7 @@ func TestRequestsKeepTheirRoom(t *testing.T) {
 						}
 						r, err := w.send("%s", request("GET", "/x", "", append([]string{"Cookie: " + cookie}, d.aside...)...)).answer("GET")
 						if err != nil || r.StatusCode != 200 || r.text != "GET /x 0" {
-							t.Errorf("a request meanwhile: got %v %q, %v", r.Response, r.text, err)
+							t.Errorf("a request meanwhile: got %v %.200q, %v", r.Response, r.text, err)
 							return
 						}
 					}
@@ -281,7 +282,7 @@ func TestSitesWithAndWithoutTLS(t *testing.T) {
 				}
 				lines := append([]string{"Host: " + host, "Cookie: " + cookie}, d.aside...)
 				if r := w.send("%s", request("GET", "/", "", lines...)).mustAnswer("GET"); r.StatusCode != 200 || r.text != want {
-					t.Errorf("request %d: got %d %q, want %q", i, r.StatusCode, r.text, want)
+					t.Errorf("request %d: got %d %.200q, want %q", i, r.StatusCode, r.text, want)
 				}
 			}
 			room := h.rooms["app"]
@@ -318,7 +319,7 @@ func TestLoginsInTwoRooms(t *testing.T) {
 	for range 2 {
 		for _, host := range []string{"shop.test", "app.test"} {
 			if r := ask(host); r.text != "hello "+host {
-				t.Errorf("%s: got %d %q", host, r.StatusCode, r.text)
+				t.Errorf("%s: got %d %.200q", host, r.StatusCode, r.text)
 			}
 		}
 	}
@@ -328,6 +329,6 @@ func TestLoginsInTwoRooms(t *testing.T) {
 	rules, rooms := h.without()
 	h.apply(rules, rooms...)
 	if r := ask("shop.test"); r.text != "hello shop.test" {
-		t.Errorf("after the other room has gone: got %d %q", r.StatusCode, r.text)
+		t.Errorf("after the other room has gone: got %d %.200q", r.StatusCode, r.text)
 	}
 }

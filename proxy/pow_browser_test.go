@@ -3,7 +3,6 @@ package proxy
 import (
 	"context"
 	"net/http"
-	"os/exec"
 	"testing"
 	"time"
 
@@ -19,10 +18,6 @@ import (
 func TestPlaceInABrowser(t *testing.T) {
 	t.Parallel()
 	plainOnly(t) // the browser knows no authority of ours
-	chromium, err := exec.LookPath("chromium")
-	if err != nil || testing.Short() {
-		t.Skip("no browser here, or -short")
-	}
 	for name, c := range map[string]struct {
 		prepare func(context.Context, *chromedp.Target) error
 		way     string // as the metric names it
@@ -38,17 +33,12 @@ func TestPlaceInABrowser(t *testing.T) {
 		}, "waited"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			room := roomtest.New(t, 1)
 			room.Active(t)
 			site := newSite(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("<title>shop</title>")) })
 			s := serve(t, room, site.URL, func(c *Config) { c.Gate.Pow, c.Gate.PowBits = true, 16 })
-			allocator, cancel := chromedp.NewExecAllocator(t.Context(), append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(chromium), chromedp.NoSandbox,
-				chromedp.WSURLReadTimeout(time.Minute))...)
-			defer cancel()
-			ctx, cancel := chromedp.NewContext(allocator)
-			defer cancel()
-			ctx, cancel = context.WithTimeout(ctx, 8*time.Minute)
-			defer cancel()
+			ctx := openTab(t)
 			var steps []chromedp.Action[chromedp.Void]
 			if c.prepare != nil {
 				steps = append(steps, chromedp.Func(c.prepare))
@@ -57,17 +47,17 @@ func TestPlaceInABrowser(t *testing.T) {
 				t.Fatal(err)
 			}
 			if name == "no scripts" {
-				eventuallyWithin(t, 2*time.Minute, "the page has been asked for", func() bool { return s.metric("owr_decisions_total", "challenged") > 0 })
+				eventuallyInBrowser(t, "the page has been asked for", func() bool { return s.metric("owr_decisions_total", "challenged") > 0 })
 				room.Advance(31 * time.Second) // the page comes back by itself
 			}
-			eventuallyWithin(t, 2*time.Minute, "the visitor is in line", func() bool { return room.Waiting() == 1 })
+			eventuallyInBrowser(t, "the visitor is in line", func() bool { return room.Waiting() == 1 })
 			if got := s.metric("owr_pow_total", c.way); got != 1 {
 				t.Errorf("in this way: got %v, want 1", got)
 			}
 			// The policy lets the worker of the page's own run: what is made of a blob could not
 			// otherwise.
 			if name == "worker" {
-				eventuallyWithin(t, 2*time.Minute, "the page shows the place", func() bool {
+				eventuallyInBrowser(t, "the page shows the place", func() bool {
 					number, err := chromedp.Run(ctx, chromedp.Evaluate[string](`document.getElementById("number").textContent`))
 					return err == nil && number == "1"
 				})
@@ -86,12 +76,12 @@ const workerProbe = `new Promise(function (answer) {
   worker.onerror = function () { answer("refused"); };
 })`
 
-// eventuallyWithin is eventually for what takes a browser.
-func eventuallyWithin(t testing.TB, limit time.Duration, what string, ok func() bool) {
+// eventuallyInBrowser is eventually for what takes a browser.
+func eventuallyInBrowser(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(limit); !ok(); <-time.After(20 * time.Millisecond) {
+	for deadline := time.Now().Add(browserPatience); !ok(); <-time.After(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("not within %v: %s", limit, what)
+			t.Fatalf("not within %v: %s", browserPatience, what)
 		}
 	}
 }

@@ -47,7 +47,7 @@ func (s *stand) poll(query string, lines ...string) (reply, polled) {
 	var p polled
 	if r.StatusCode == 200 {
 		if err := json.Unmarshal([]byte(r.text), &p); err != nil {
-			s.t.Fatalf("%q: %v", r.text, err)
+			s.t.Fatalf("%.200q: %v", r.text, err)
 		}
 	}
 	return r, p
@@ -79,7 +79,7 @@ func TestAPlaceTakesWork(t *testing.T) {
 			cookie := "Cookie: " + cookieOf(first)
 			r, p := s.poll("?r=/shop&p=1", home, cookie)
 			if p.Status != "waiting" || p.Position != 1 || r.Header.Get("Retry-After") == "" || p.Pow == nil || p.Pow.Bits != 10 || p.Pow.Wait != 30 || r.ours() != "" {
-				t.Fatalf("the first poll: %d %s, cookie %q", r.StatusCode, r.text, r.ours())
+				t.Fatalf("the first poll: %d %.200q, cookie %q", r.StatusCode, r.text, r.ours())
 			}
 			for _, lines := range [][]string{{"Accept: text/html"}, {"Accept: application/json"}} { // no other request takes a place either
 				if r := s.ask("GET", "/shop", append(lines, home, cookie)...); r.StatusCode != 302 && r.StatusCode != 429 || r.Header.Get("X-Origin") != "" {
@@ -92,7 +92,7 @@ func TestAPlaceTakesWork(t *testing.T) {
 			solution := solve(p.Pow.Challenge, p.Pow.Bits)
 			r, p = s.poll("?r=/shop&p=1&pow="+solution, home, cookie)
 			if p.Status != "waiting" || p.Position != 1 || p.Pow != nil || s.room.Waiting() != 1 {
-				t.Fatalf("with the solution: %d %s, %d in line", r.StatusCode, r.text, s.room.Waiting())
+				t.Fatalf("with the solution: %d %.200q, %d in line", r.StatusCode, r.text, s.room.Waiting())
 			}
 			for range 2 { // again it is harmless
 				if _, p = s.poll("?pow="+solution, home, "Cookie: "+cookieOf(r)); p.Position != 1 || p.Pow != nil || s.room.Waiting() != 1 {
@@ -138,7 +138,7 @@ func TestAPlaceTakesPatience(t *testing.T) {
 		s.room.Advance(step)
 		r, p := s.poll("", home, cookie)
 		if want := []int{20, 1}[i]; p.Pow == nil || p.Pow.Wait != want || p.RetryAfter > want || r.ours() != "" {
-			t.Errorf("got %s, cookie %q", r.text, r.ours())
+			t.Errorf("got %.200q, cookie %q", r.text, r.ours())
 		}
 	}
 	s.room.Advance(time.Second)
@@ -153,7 +153,7 @@ func TestAPlaceTakesPatience(t *testing.T) {
 	s.room.Advance(30*time.Second + 5*time.Minute + time.Second)
 	r, p := s.poll("", home, "Cookie: "+cookieOf(old))
 	if p.Pow == nil || p.Pow.Wait != 30 || r.ours() == "" || r.ours()[:36] != old.ours()[:36] || s.room.Waiting() != 1 {
-		t.Errorf("a cookie of long ago: %s, %q, %d in line", r.text, r.ours(), s.room.Waiting())
+		t.Errorf("a cookie of long ago: %.200q, %q, %d in line", r.text, r.ours(), s.room.Waiting())
 	}
 	s.room.Advance(31 * time.Second)
 	if _, p := s.poll("", home, "Cookie: "+cookieOf(r)); p.Pow != nil || s.room.Waiting() != 2 {
@@ -226,7 +226,7 @@ func TestWhoNeedsNoWork(t *testing.T) {
 		token := identity.NewToken()
 		r, p := s.poll("", "Cookie: "+s.room.Cookie(token, 0))
 		if p.Pow == nil || !strings.HasPrefix(r.ours(), text(token)) || s.room.Waiting() != 0 {
-			t.Errorf("%s: a slot that was free: %s, cookie %q, %d in line", name, r.text, r.ours(), s.room.Waiting())
+			t.Errorf("%s: a slot that was free: %.200q, cookie %q, %d in line", name, r.text, r.ours(), s.room.Waiting())
 		}
 	}
 }
@@ -245,7 +245,7 @@ func TestAFullLineAsksForNoWork(t *testing.T) {
 			for _, query := range []string{"", solution} {
 				r := s.ask("GET", "/wr_check"+query, home, "Cookie: "+cookieOf(first))
 				if r.StatusCode != 503 || !strings.Contains(r.text, `"full"`) || strings.Contains(r.text, "pow") {
-					t.Fatalf("%s: got %d %s", name, r.StatusCode, r.text)
+					t.Fatalf("%s: got %d %.200q", name, r.StatusCode, r.text)
 				}
 			}
 		}
@@ -273,11 +273,11 @@ func TestWorkAndBinding(t *testing.T) {
 	cookie := "Cookie: " + cookieOf(first)
 	r, p := s.poll("", home, cookie)
 	if p.Pow == nil || r.ours() != "" {
-		t.Fatalf("got %s, cookie %q", r.text, r.ours())
+		t.Fatalf("got %.200q, cookie %q", r.text, r.ours())
 	}
 	r, p = s.poll("?pow="+solve(p.Pow.Challenge, p.Pow.Bits), home, cookie)
 	if long, ok := identity.ReadLong([]byte(r.ours())); p.Pow != nil || !ok || long.Bound != 1 || long.Issued != 0 {
-		t.Errorf("got %s and %+v", r.text, long)
+		t.Errorf("got %.200q and %+v", r.text, long)
 	}
 }
 

@@ -141,7 +141,7 @@ func TestLoopTurnsAwayWhatItCannotPark(t *testing.T) {
 	l.now = l.now.Add(s.first().config.Gate.DecisionTimeout + time.Second)
 	l.sweep()
 	if r := patient.mustAnswer("GET"); r.StatusCode != 503 || r.Header.Get("Retry-After") == "" || !strings.Contains(r.text, "Too many visitors") {
-		t.Errorf("parked for too long: got %d %s", r.StatusCode, r.text)
+		t.Errorf("parked for too long: got %d %.200q", r.StatusCode, r.text)
 	}
 	for len(l.parked) < loopParks {
 		l.parked = append(l.parked, &parked{client: &loopClient{}})
@@ -160,7 +160,7 @@ func TestLoopTurnsAwayWhatItCannotPark(t *testing.T) {
 	patient.send("%s", request("GET", "/wr_check", "", "Cookie: "+inLine))
 	eventually(t, "who has a place is answered", func() bool { busy(); return patient.has() })
 	if r := patient.mustAnswer("GET"); r.StatusCode != 200 || !strings.Contains(r.text, `"position":1`) {
-		t.Errorf("one too many, who has a place: got %d %s", r.StatusCode, r.text)
+		t.Errorf("one too many, who has a place: got %d %.200q", r.StatusCode, r.text)
 	}
 	// Only who certainly has nothing is told so.
 	called, calledCookie := room.Queued(t)
@@ -178,7 +178,7 @@ func TestLoopTurnsAwayWhatItCannotPark(t *testing.T) {
 		patient.send("%s", request("GET", "/wr_check", "", "Cookie: "+c.cookie))
 		eventually(t, name+" is answered", func() bool { busy(); return patient.has() })
 		if r := patient.mustAnswer("GET"); r.StatusCode != 503 || strings.Contains(r.text, "position") || strings.Contains(r.text, `"stored":false`) != c.none || strings.Contains(r.text, `"stored":true`) {
-			t.Errorf("one too many, %s: got %d %s", name, r.StatusCode, r.text)
+			t.Errorf("one too many, %s: got %d %.200q", name, r.StatusCode, r.text)
 		}
 	}
 	l.turn(0)

@@ -40,7 +40,7 @@ func (s *stand) asksPlace(query string, lines ...string) (reply, pollSays) {
 	var p pollSays
 	if r.StatusCode != 302 {
 		if err := json.Unmarshal([]byte(r.text), &p); err != nil {
-			s.t.Fatalf("%v: %s", err, r.text)
+			s.t.Fatalf("%v: %.200q", err, r.text)
 		}
 	}
 	return r, p
@@ -50,6 +50,7 @@ func (s *stand) asksPlace(query string, lines ...string) (reply, pollSays) {
 // whether it comes with a name or without one, to a node that has been there for long or has just
 // started, or is turned away in an overload. A visitor that has a place hears it.
 func TestNobodyIsPromisedAPlaceThatIsNotCommitted(t *testing.T) {
+	t.Parallel()
 	for driver, change := range drivers {
 		for name, c := range map[string]struct {
 			prepare func(*roomtest.Room) string
@@ -91,15 +92,15 @@ func TestNobodyIsPromisedAPlaceThatIsNotCommitted(t *testing.T) {
 			overload()
 			r, p := s.asksPlace("", lines...)
 			if r.StatusCode != 503 || p.Status != "error" || p.Position != nil || p.RetryAfter < 1 || r.Header.Get("Retry-After") == "" {
-				t.Errorf("%s: a poll: got %d %s", name, r.StatusCode, r.text)
+				t.Errorf("%s: a poll: got %d %.200q", name, r.StatusCode, r.text)
 			}
 			if said := p.Stored != nil; said == c.silent || said && *p.Stored {
-				t.Errorf("%s: a poll: got %s", name, r.text)
+				t.Errorf("%s: a poll: got %.200q", name, r.text)
 			}
 			overload()
 			r = s.ask("GET", "/x", append(lines, "Accept: application/json")...)
 			if r.StatusCode != 503 || strings.Contains(r.text, "position") || strings.Contains(r.text, "kept") || retryAfterOf(t, r) < 1 {
-				t.Errorf("%s: a script: got %d %s", name, r.StatusCode, r.text)
+				t.Errorf("%s: a script: got %d %.200q", name, r.StatusCode, r.text)
 			}
 			overload()
 			r = s.ask("GET", "/x", append(lines, "Accept: text/html")...)
@@ -125,7 +126,7 @@ func TestAPageWithoutItsCookie(t *testing.T) {
 		s := serve(t, room, newSite(t, nil).URL, change)
 		r, p := s.asksPlace("?r=/x")
 		if r.StatusCode != 200 || p.Status != "waiting" || p.Cookie == nil || *p.Cookie || r.ours() == "" || p.Stored == nil || *p.Stored {
-			t.Errorf("%s: the first poll: got %d %s", driver, r.StatusCode, r.text)
+			t.Errorf("%s: the first poll: got %d %.200q", driver, r.StatusCode, r.text)
 		}
 		for name, lines := range map[string][]string{
 			"no cookie at all": nil, "cookies of the site": {"Cookie: session=1; wr_tokens=x"}, "a cookie that is none": {"Cookie: wr_token=deleted"},
@@ -134,7 +135,7 @@ func TestAPageWithoutItsCookie(t *testing.T) {
 			r, p := s.asksPlace("?c=1&r=/x", lines...)
 			ownAnswer(t, r)
 			if r.StatusCode != 200 || p.Status != "no_cookies" || p.Position != nil || p.RetryAfter < 30 || r.ours() == "" {
-				t.Errorf("%s, %s: got %d %s", driver, name, r.StatusCode, r.text)
+				t.Errorf("%s, %s: got %d %.200q", driver, name, r.StatusCode, r.text)
 			}
 		}
 		if got := room.Commands(); len(got) != 0 {
@@ -160,7 +161,7 @@ func TestAPageWithoutItsCookie(t *testing.T) {
 		}
 		room.Do(func(r *roomtest.Room) { r.Ring, r.NotReady = seal.Ring{seal.NewKey(9)}, roomtest.ErrNoQuorum })
 		if r, p := s.asksPlace("?c=1", "Cookie: wr_token="+text(identity.NewToken())+waiting[len("wr_token=")+queue.TokenLen:]); r.StatusCode != 503 || p.Stored != nil {
-			t.Errorf("%s: a key that this node does not know: got %d %s", driver, r.StatusCode, r.text)
+			t.Errorf("%s: a key that this node does not know: got %d %.200q", driver, r.StatusCode, r.text)
 		}
 	}
 }
@@ -176,7 +177,7 @@ func TestALostPlaceIsTold(t *testing.T) {
 			"a poll": func(cookie string) (bool, string) {
 				r, p := s.asksPlace("", "Cookie: "+cookie)
 				if p.Lost && (p.QueueTTL != 1800 || p.ActiveTTL != 60) || p.Position == nil {
-					t.Errorf("%s: got %s", driver, r.text)
+					t.Errorf("%s: got %.200q", driver, r.text)
 				}
 				return p.Lost, cookieOf(r)
 			},
@@ -213,6 +214,7 @@ func TestALostPlaceIsTold(t *testing.T) {
 // The page for a site that does not answer promises nothing, asks again by itself where that does
 // no harm, and each time is a sign of life.
 func TestSiteErrors(t *testing.T) {
+	t.Parallel()
 	var how atomic.Int32
 	origin := rawOrigin(t, func(c net.Conn) {
 		switch how.Load() {
@@ -255,7 +257,7 @@ func TestSiteErrors(t *testing.T) {
 				t.Errorf("%s: got %d, Retry-After %q, or no sign of life", name, r.StatusCode, r.Header.Get("Retry-After"))
 			}
 			if strings.Contains(r.text, "is kept") {
-				t.Errorf("%s: it promises: %s", name, r.text)
+				t.Errorf("%s: it promises: %.200q", name, r.text)
 			}
 			if c.method == "HEAD" {
 				continue
@@ -269,7 +271,7 @@ func TestSiteErrors(t *testing.T) {
 			}
 			var p problem
 			if err := json.Unmarshal([]byte(r.text), &p); err != nil || p.RetryAfter != retryAfterOf(t, r) || p.Status != c.status {
-				t.Errorf("%s: %v: %s", name, err, r.text)
+				t.Errorf("%s: %v: %.200q", name, err, r.text)
 			}
 		}
 		// It asks often enough to keep the slot, however short that is.
@@ -313,6 +315,7 @@ func checkSiteErrorPage(t *testing.T, name string, r reply, again bool) {
 // A long address waits in both modes, and comes back as it was: by the page's polls, by its
 // refresh, and by a page that hands its query on.
 func TestLongAddresses(t *testing.T) {
+	t.Parallel()
 	for driver, change := range drivers {
 		for _, mode := range []string{page.ModeRedirect, page.ModeInline} {
 			for name, target := range roomtest.LongTargets {
@@ -341,7 +344,7 @@ func TestLongAddresses(t *testing.T) {
 				}
 				poll := s.ask("GET", at, cookie)
 				if poll.StatusCode != 200 || !strings.Contains(poll.text, `"position":1,`) {
-					t.Fatalf("%s: a poll: got %d %s", name, poll.StatusCode, poll.text)
+					t.Fatalf("%s: a poll: got %d %.200q", name, poll.StatusCode, poll.text)
 				}
 				cookie = "Cookie: " + cookieOf(poll)
 				room.Set(inside, queue.View{})

@@ -92,6 +92,7 @@ func (h *house) visits() (all string) {
 
 // TestRoomsOfRequests serves the same requests in every way, and looks at who has answered.
 func TestRoomsOfRequests(t *testing.T) {
+	t.Parallel()
 	const json, app, inFront = "Accept: application/json", "Host: app.test", "Host: node.internal"
 	for driver, d := range ways {
 		t.Run(driver, func(t *testing.T) {
@@ -224,7 +225,7 @@ func TestAddressesNameTheRoom(t *testing.T) {
 		}
 	}
 	if r := h.ask("POST", "/form", asPage, roomtest.FormType); r.StatusCode != 429 || !strings.Contains(r.text, `href="/queue.html?room=sale"`) {
-		t.Errorf("a form: got %d %s", r.StatusCode, r.text)
+		t.Errorf("a form: got %d %.200q", r.StatusCode, r.text)
 	}
 }
 

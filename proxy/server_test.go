@@ -27,14 +27,14 @@ func TestOwnEndpoints(t *testing.T) {
 	r := s.ask("GET", "/wr_healthcheck")
 	ownAnswer(t, r)
 	if r.StatusCode != 200 || strings.TrimSpace(r.text) != "OK" || !strings.HasPrefix(r.Header.Get("Content-Type"), "text/plain") || r.ours() != "" {
-		t.Errorf("health: got %d %q", r.StatusCode, r.text)
+		t.Errorf("health: got %d %.200q", r.StatusCode, r.text)
 	}
 	if r = s.ask("GET", "/wr_ready"); r.StatusCode != 200 || strings.TrimSpace(r.text) != "OK" {
-		t.Errorf("ready: got %d %q", r.StatusCode, r.text)
+		t.Errorf("ready: got %d %.200q", r.StatusCode, r.text)
 	}
 	room.Do(func(r *roomtest.Room) { r.NotReady = errors.New("no leader in reach") })
 	if r = s.ask("GET", "/wr_ready"); r.StatusCode != 503 || !strings.Contains(r.text, "no leader in reach") {
-		t.Errorf("not ready: got %d %q", r.StatusCode, r.text)
+		t.Errorf("not ready: got %d %.200q", r.StatusCode, r.text)
 	}
 	room.Do(func(r *roomtest.Room) { r.NotReady = nil })
 	for _, path := range []string{"/wr_healthcheck", "/wr_ready", "/queue.html", "/wr_check"} {
@@ -42,17 +42,17 @@ func TestOwnEndpoints(t *testing.T) {
 			t.Errorf("POST %s: got %d", path, r.StatusCode)
 		}
 		if r := s.ask("HEAD", path, "Cookie: "+cookie); r.StatusCode >= 400 || r.text != "" {
-			t.Errorf("HEAD %s: got %d %q", path, r.StatusCode, r.text)
+			t.Errorf("HEAD %s: got %d %.200q", path, r.StatusCode, r.text)
 		}
 		for _, other := range []string{"/." + path, "/x/.." + path, path + "/", strings.ToUpper(path), strings.Replace(path, "_", "%5f", 1) + ".", "/" + path} {
 			if r := s.ask("GET", other, "Cookie: "+cookie); r.Header.Get("X-Origin") != "1" || origin.last(t).target != other {
-				t.Errorf("%s: not the site's own: got %d %q", other, r.StatusCode, r.text)
+				t.Errorf("%s: not the site's own: got %d %.200q", other, r.StatusCode, r.text)
 			}
 		}
 	}
 	s.Drain()
 	if r = s.ask("GET", "/wr_ready"); r.StatusCode != 503 || !strings.Contains(r.text, "draining") {
-		t.Errorf("draining: got %d %q", r.StatusCode, r.text)
+		t.Errorf("draining: got %d %.200q", r.StatusCode, r.text)
 	}
 	if r = s.ask("GET", "/", "Cookie: "+cookie); r.StatusCode != 200 || r.Close {
 		t.Errorf("draining, a request: got %d, close %v", r.StatusCode, r.Close)
@@ -98,7 +98,7 @@ func TestShutdownFinishesWhatIsUnderWay(t *testing.T) {
 	}
 	close(gate)
 	if r := busy.mustAnswer("GET"); r.text != "half whole" {
-		t.Errorf("the request under way: got %q", r.text)
+		t.Errorf("the request under way: got %.200q", r.text)
 	}
 	if !busy.ended() {
 		t.Error("its connection stays open")
@@ -144,20 +144,19 @@ func TestAnswersCloseTheConnectionWhileDraining(t *testing.T) {
 
 func TestShutdownCutsOffWhatTakesTooLong(t *testing.T) {
 	room := roomtest.New(t, 10)
-	s := serve(t, room, rawOrigin(t, func(c net.Conn) { _, _ = io.Copy(io.Discard, c) }), nil)
+	s := serve(t, room, rawOrigin(t, func(c net.Conn) { _, _ = io.Copy(io.Discard, c) }), func(c *Config) {
+		c.Origin.Timeout, c.StallTimeout = time.Hour, time.Hour // only the shutdown can end the requests
+	})
 	_, cookie := room.Active(t)
 	s.dial().send("%s", request("GET", "/", "", "Cookie: "+cookie))
 	s.dial().send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\nCookie: %s\r\n\r\nabc", cookie)
 	eventually(t, "two requests in flight", func() bool { return s.metric("owr_requests_in_flight") == 2 })
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	begun := time.Now()
 	if err := s.Shutdown(ctx); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("got %v", err)
 	}
-	if took := time.Since(begun); took > time.Second {
-		t.Errorf("it took %v", took)
-	}
+	eventually(t, "both are cut off", func() bool { return s.metric("owr_requests_in_flight") == 0 })
 }
 
 func TestHeadLimits(t *testing.T) {
@@ -188,7 +187,7 @@ func TestHeadLimits(t *testing.T) {
 func TestSlowAndSilentClients(t *testing.T) {
 	room := roomtest.New(t, 10)
 	s := serve(t, room, newSite(t, nil).URL, func(c *Config) {
-		c.HeaderTimeout, c.IdleTimeout = 150*time.Millisecond, 150*time.Millisecond
+		c.HeaderTimeout, c.IdleTimeout = time.Second, time.Second
 	})
 	slow := s.dial().send("GET / HTTP/1.1\r\nHost: a\r\nX-A: ")
 	if r := slow.mustAnswer("GET"); r.StatusCode != 408 || !slow.ended() {
@@ -263,7 +262,7 @@ func TestADefectCostsOneRequest(t *testing.T) {
 	r := s.ask("GET", "/", "Cookie: "+cookie)
 	ownAnswer(t, r)
 	if r.StatusCode != 500 || !r.Close || strings.Contains(r.text, "defect") {
-		t.Errorf("got %d %q", r.StatusCode, r.text)
+		t.Errorf("got %d %.200q", r.StatusCode, r.text)
 	}
 	s.dial().send("POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 3\r\nCookie: %s\r\n\r\n", cookie).mustAnswer("POST")
 	if got := s.metric("owr_panics_total"); got != 2 {

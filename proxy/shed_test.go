@@ -41,14 +41,14 @@ func TestOverload(t *testing.T) {
 	}
 	s.overload()
 	if r := s.ask("GET", "/", "Cookie: "+inside); r.StatusCode != 200 || r.text != "GET / 0" {
-		t.Errorf("a visitor inside: %d %q", r.StatusCode, r.text)
+		t.Errorf("a visitor inside: %d %.200q", r.StatusCode, r.text)
 	}
 	later := 0
 	for range 50 {
 		s.overload()
 		r := s.ask("GET", "/wr_check", "Cookie: "+waiting)
 		if r.StatusCode != 200 || !strings.Contains(r.text, `"position":1`) {
-			t.Fatalf("a visitor in line: %d %q", r.StatusCode, r.text)
+			t.Fatalf("a visitor in line: %d %.200q", r.StatusCode, r.text)
 		}
 		later += retryAfterOf(t, r)
 	}

@@ -59,6 +59,7 @@ func TestLoopEndsACutHead(t *testing.T) {
 
 // The time for a head begins with its first byte, and moves for none.
 func TestLoopEndsASlowHead(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	s := serve(t, room, newSite(t, nil).URL, func(c *Config) { c.Loops, c.HeaderTimeout = 1, 1500*time.Millisecond })
 	fresh, used := s.dial(), inLoop(t, room, s)

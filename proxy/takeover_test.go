@@ -93,6 +93,7 @@ func (r *defective) Lookup(t queue.Token) queue.View {
 // A defect behind the handler costs the request that has met it, with all that it holds, and nobody
 // else.
 func TestADefectBehindTheHandler(t *testing.T) {
+	t.Parallel()
 	for name, c := range hijacks {
 		for defect, count := range map[string]struct{ touches, lookups int32 }{
 			"while bytes move": {1, 0}, "and another one at the end": {2, 0}, "while nothing moves": {0, 1},

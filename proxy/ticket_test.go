@@ -81,6 +81,6 @@ func TestWorkForATicket(t *testing.T) {
 	}
 	r, p := s.poll("?pow="+solve(p.Pow.Challenge, p.Pow.Bits), home, ticket)
 	if p.Position != 1 || p.Pow != nil || s.room.Waiting() != 1 || len(r.Header.Get("X-WR-Ticket")) < 36 || r.ours() != "" {
-		t.Errorf("with the solution: %d %v %s, %d in line", r.StatusCode, r.Header, r.text, s.room.Waiting())
+		t.Errorf("with the solution: %d %v %.200q, %d in line", r.StatusCode, r.Header, r.text, s.room.Waiting())
 	}
 }

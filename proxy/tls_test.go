@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/openwaitingroom/owr/internal/flow"
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 )
 
@@ -41,10 +42,10 @@ func TestHTTPSVisitors(t *testing.T) {
 	}
 	cookie := "Cookie: wr_token=" + r.ours()
 	if r = s.ask("GET", "/x", cookie); r.text != "GET /x 0" || origin.last(t).header.Get("X-Forwarded-Proto") != "https" {
-		t.Errorf("got %d %q, and the origin got %v", r.StatusCode, r.text, origin.last(t).header)
+		t.Errorf("got %d %.200q, and the origin got %v", r.StatusCode, r.text, origin.last(t).header)
 	}
 	if r = s.askBody("POST", "/x", "abc", cookie); r.text != "POST /x 3" || origin.last(t).header.Get("X-Forwarded-Proto") != "https" {
-		t.Errorf("got %d %q, and the origin got %v", r.StatusCode, r.text, origin.last(t).header)
+		t.Errorf("got %d %.200q, and the origin got %v", r.StatusCode, r.text, origin.last(t).header)
 	}
 	w := s.dial() // several on one connection, and the last one ends it in good order
 	for _, path := range []string{"/1", "/wr_check", "/2"} {
@@ -53,7 +54,7 @@ func TestHTTPSVisitors(t *testing.T) {
 		}
 	}
 	if r := w.send("%s", request("GET", "/3", "", cookie, "Connection: close")).mustAnswer("GET"); r.text != "GET /3 0" {
-		t.Errorf("the last: %d %q", r.StatusCode, r.text)
+		t.Errorf("the last: %d %.200q", r.StatusCode, r.text)
 	}
 	if _, err := w.br.ReadByte(); !errors.Is(err, io.EOF) {
 		t.Errorf("the end: %v", err)
@@ -136,6 +137,7 @@ func TestHandshakes(t *testing.T) {
 }
 
 func TestWhatIsNotTLS(t *testing.T) {
+	t.Parallel()
 	s := serve(t, roomtest.New(t, 1), newSite(t, nil).URL, withTLS(t))
 	dial := func() *wire {
 		c, err := net.Dial("tcp", s.addr)
@@ -152,7 +154,7 @@ func TestWhatIsNotTLS(t *testing.T) {
 		w := dial().send("%s", text)
 		r := w.mustAnswer("GET")
 		if r.StatusCode != 400 || !strings.Contains(r.text, "HTTPS") || !w.ended() {
-			t.Errorf("%.20q: got %d %q", text, r.StatusCode, r.text)
+			t.Errorf("%.20q: got %d %.200q", text, r.StatusCode, r.text)
 		}
 		ownAnswer(t, r)
 	}
@@ -211,9 +213,8 @@ func firstFlight(t *testing.T) string {
 
 // Another implementation agrees, and is refused when it wants to negotiate again.
 func TestHandshakesWithOpenSSL(t *testing.T) {
-	if _, err := exec.LookPath("openssl"); err != nil {
-		t.Skip("no openssl here")
-	}
+	t.Parallel()
+	testenv.Program(t, "openssl")
 	s := serve(t, roomtest.New(t, 1), newSite(t, nil).URL, withTLS(t))
 	for _, c := range []struct {
 		name, input string
@@ -241,8 +242,9 @@ func TestHandshakesWithOpenSSL(t *testing.T) {
 }
 
 func TestHandshakesHaveADeadline(t *testing.T) {
+	t.Parallel()
 	s := serve(t, roomtest.New(t, 1), newSite(t, nil).URL, func(c *Config) {
-		c.TLS, c.HeaderTimeout = ownTLS(t), 300*time.Millisecond
+		c.TLS, c.HeaderTimeout = ownTLS(t), 2*time.Second
 	})
 	hello := firstFlight(t)
 	for _, text := range []string{"", hello[:3], hello[:len(hello)/2], hello} {
@@ -370,7 +372,7 @@ func TestOriginThatCannotBeTrusted(t *testing.T) {
 		for range 2 {
 			r := s.ask("GET", "/", "Cookie: "+cookie)
 			if c.says == "" && r.text != "fine" || c.says != "" && r.StatusCode != 502 {
-				t.Errorf("%s: got %d %q", c.name, r.StatusCode, r.text)
+				t.Errorf("%s: got %d %.200q", c.name, r.StatusCode, r.text)
 			}
 		}
 		if text := s.log.String(); c.says != "" && (strings.Count(text, "origin is unreachable") != 1 || !strings.Contains(text, c.says)) {

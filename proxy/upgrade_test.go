@@ -101,7 +101,7 @@ func TestWebSocketIsTunnelled(t *testing.T) {
 		t.Errorf("owr_tunnels: got %v, want 1", got)
 	}
 	if r := s.ask("GET", "/", "Cookie: "+cookie); r.text != "fine" {
-		t.Errorf("a request beside the tunnel: got %q", r.text)
+		t.Errorf("a request beside the tunnel: got %.200q", r.text)
 	}
 	// The client's end is passed on, what is under way still comes back, then all is over.
 	w.send("last")
@@ -122,7 +122,7 @@ func TestUpgradeThatIsRefused(t *testing.T) {
 		t.Errorf("got %d %q", r.StatusCode, body)
 	}
 	if r := w.send("%s", request("GET", "/", "", "Cookie: "+cookie)).mustAnswer("GET"); r.text != "fine" {
-		t.Errorf("the connection after it: got %d %q", r.StatusCode, r.text)
+		t.Errorf("the connection after it: got %d %.200q", r.StatusCode, r.text)
 	}
 	if _, r := s.upgrade("/other", cookie, ""); r.StatusCode != 502 {
 		t.Errorf("another protocol than asked for: got %d", r.StatusCode)
@@ -165,6 +165,7 @@ func TestWaitingVisitorGetsNoTunnel(t *testing.T) {
 }
 
 func TestTunnelKeepsTheSlotAndEndsWithIt(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
 	s := serve(t, room, rawOrigin(t, echo(nil)), nil)
 	token, cookie := room.Active(t)
@@ -281,6 +282,7 @@ func tunnelIsHalfClosed(t *testing.T, secure bool) {
 // A tunnel that says nothing keeps its visitor's slot for as long as its client is there, unless
 // TunnelKeepsSlot is off. It ends with the slot in any case.
 func TestAQuietTunnelKeepsTheSlot(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		keeps  string
 		change func(*wire)

@@ -11,6 +11,7 @@ import (
 
 // A room's figures say how long its visitors waited, and whether they were told so.
 func TestWaitsOfARoom(t *testing.T) {
+	t.Parallel()
 	h := newHouse(t, nil)
 	room := h.rooms["sale"]
 	room.Do(func(r *roomtest.Room) { r.Limit.MaxActive, r.Called = 1, 60 })
