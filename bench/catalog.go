@@ -2,6 +2,8 @@
 
 package main
 
+import "slices"
+
 // A benchRow is one row of the catalog: what it measures, and how.
 type benchRow struct {
 	name    string
@@ -10,11 +12,10 @@ type benchRow struct {
 	measure func(*lab) ([]*figure, error)
 }
 
-var catalog = []benchRow{
+var catalog = append(trafficRows(), []benchRow{
+	{"slow", "5,000 slow readers; small requests beside a download", false, measureSlow},
 	{"client", "what the load generator itself costs, beside wrk", false, measureClient},
 	{"allocs", "the hot path allocates nothing", true, measureAllocs},
-	{"proxied", "a proxied request of an admitted visitor, one node", true, measureProxied},
-	{"touching", "the same on three nodes, 100,000 active visitors touching", false, measureTouching},
 	{"growth", "CPU per proxied request as the active visitors grow", true, measureGrowth},
 	{"poll", "polls of waiting visitors as the queue grows", true, measurePoll},
 	{"version2", "polls that say how long it takes, against those that do not", false, measureVersion2},
@@ -32,11 +33,12 @@ var catalog = []benchRow{
 	{"mirror", "the mirror at 20,000 changes a second", false, measureMirror},
 	{"hung", "decisions while Redis hangs", false, measureHung},
 	{"overload", "three times the peak's load", false, measureOverload},
-}
+}...)
 
 func (r benchRow) wanted(o options) bool {
 	if o.rows != nil {
-		return o.rows.MatchString(r.name)
+		isTraffic := slices.ContainsFunc(traffics, func(t traffic) bool { return t.name == r.name })
+		return o.rows.MatchString(r.name) || isTraffic && o.rows.MatchString("traffic")
 	}
 	return !o.quick || r.quick
 }

@@ -4,10 +4,6 @@ package main
 
 import (
 	"fmt"
-	"net"
-	"net/http"
-	"net/http/httputil"
-	"net/url"
 	"os"
 
 	"github.com/valyala/fasthttp"
@@ -17,7 +13,6 @@ import (
 // be measured separately.
 var children = map[string]func(args []string) error{
 	"fasthttp": fasthttpProxy,
-	"httputil": httputilProxy,
 	"raft":     raftNode,
 	"fill":     fill,
 	"mirror":   mirrorNode,
@@ -45,7 +40,7 @@ func (s *supervisor) startChild(role string, args ...string) (*process, error) {
 	return s.start(role, nil, append([]string{self, "child", role}, args...)...)
 }
 
-// proxyChild starts one of the plain proxies, which make no decisions.
+// proxyChild starts a plain proxy, which makes no decisions.
 func (s *supervisor) proxyChild(role, origin string) (*process, string, error) {
 	address := s.address()
 	p, err := s.startChild(role, address, origin)
@@ -72,24 +67,4 @@ func fasthttpProxy(args []string) error {
 		},
 	}
 	return server.ListenAndServe(args[0])
-}
-
-// httputilProxy is the reverse proxy of Go's standard library.
-func httputilProxy(args []string) error {
-	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.MaxIdleConns, transport.MaxIdleConnsPerHost = 4096, 4096
-	transport.Proxy = nil
-	proxy := &httputil.ReverseProxy{
-		Transport: transport,
-		Rewrite: func(r *httputil.ProxyRequest) {
-			r.SetURL(&url.URL{Scheme: "http", Host: args[1]})
-			r.Out.Host = r.In.Host
-			r.SetXForwarded()
-		},
-	}
-	listener, err := net.Listen("tcp", args[0])
-	if err != nil {
-		return err
-	}
-	return (&http.Server{Handler: proxy}).Serve(listener)
 }

@@ -59,6 +59,7 @@ type figure struct {
 	Unit     string       `json:"unit"`
 	Subject  series       `json:"subject"`
 	Baseline *series      `json:"baseline,omitempty"`
+	Other    *series      `json:"other,omitempty"`  // the worse one of two baselines
 	Ratio    float64      `json:"ratio,omitempty"`  // the median of Rounds; only with a baseline
 	Rounds   []float64    `json:"rounds,omitempty"` // the ratio within each round
 	Target   *bound       `json:"target,omitempty"` // for the ratio if there is a baseline, otherwise for Value
@@ -122,6 +123,9 @@ func (f *figure) verdict() string {
 
 func (f *figure) print(w io.Writer) {
 	fmt.Fprintf(w, "    %s: %s %s (%s to %s)", f.What, number(f.Subject.Median), f.Unit, number(f.Subject.Min), number(f.Subject.Max))
+	if f.Other != nil {
+		fmt.Fprintf(w, "; %s %s", f.Other.Name, number(f.Other.Median))
+	}
 	if f.Baseline != nil {
 		fmt.Fprintf(w, "; %s %s (%s to %s); ratio %.3f", f.Baseline.Name, number(f.Baseline.Median), number(f.Baseline.Min), number(f.Baseline.Max), f.Ratio)
 	}

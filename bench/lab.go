@@ -19,9 +19,9 @@ type lab struct {
 }
 
 func newLab(ctx context.Context, o options) (*lab, error) {
-	for _, tool := range []string{"nginx", "redis-server", "wrk"} {
+	for _, tool := range []string{"nginx", "haproxy", "redis-server", "wrk"} {
 		if _, err := exec.LookPath(tool); err != nil {
-			return nil, fmt.Errorf("%s is missing: scripts/need nginx redis-server wrk, and libnginx-mod-http-lua by apt", tool)
+			return nil, fmt.Errorf("%s is missing: scripts/need nginx haproxy redis-server wrk, and libnginx-mod-http-lua by apt", tool)
 		}
 	}
 	dir, err := os.MkdirTemp("", "owr-bench-")

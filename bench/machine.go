@@ -22,6 +22,7 @@ type machine struct {
 	Go         string `json:"go"`
 	Revision   string `json:"revision"` // of the checkout; "-dirty" if it has local changes
 	Nginx      string `json:"nginx,omitempty"`
+	HAProxy    string `json:"haproxy,omitempty"`
 	Redis      string `json:"redis,omitempty"`
 	Date       string `json:"date"`
 	LoadBefore string `json:"load_before"` // the load averages of 1, 5 and 15 minutes
@@ -40,6 +41,7 @@ func describeMachine() machine {
 			break
 		}
 	}
+	m.HAProxy, _, _ = strings.Cut(firstLine("haproxy", "-v"), " - ")
 	m.Kernel = strings.TrimSpace(readFile("/proc/sys/kernel/osrelease"))
 	var info syscall.Sysinfo_t
 	if syscall.Sysinfo(&info) == nil {

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -10,22 +11,25 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 )
 
 // options are the settings from the command line.
 type options struct {
-	quick   bool
-	rounds  int
-	window  time.Duration // duration of one measurement of one side
-	rows    *regexp.Regexp
-	results string
-	images  string
-	owr     string // the binary to measure; empty: build the one of this checkout
-	keep    bool
-	perf    bool   // profile the subjects
-	into    string // existing results to which the rows are added; empty: new results
+	quick         bool
+	rounds        int
+	window        time.Duration // duration of one measurement of one side
+	trafficWindow time.Duration // the same in the traffic rows
+	rows          *regexp.Regexp
+	results       string
+	images        string
+	owr           string // the binary to measure; empty: build the one of this checkout
+	keep          bool
+	perf          bool   // profile the subjects
+	into          string // the results file that takes the rows; empty: they are only printed
 }
 
 func main() {
@@ -37,8 +41,8 @@ func main() {
 	list := flag.Bool("list", false, "print the rows")
 	flag.BoolVar(&o.quick, "quick", false, "only what a busy machine can answer too; exit 1 when a wide bound is missed")
 	flag.IntVar(&o.rounds, "rounds", 0, "rounds of each row (5; quick: 3)")
-	flag.DurationVar(&o.window, "window", 0, "length of one measurement (4s; quick: 1.5s)")
-	flag.StringVar(&rows, "rows", "", "regular expression of the rows to run")
+	flag.DurationVar(&o.window, "window", 0, "length of one measurement (4s; quick: 1.5s; traffic rows: 1s)")
+	flag.StringVar(&rows, "rows", "", "regular expression of the rows to run; traffic names all traffic rows")
 	flag.StringVar(&o.results, "results", filepath.Join("bench", "results"), "directory for the results")
 	flag.StringVar(&o.images, "images", filepath.Join("docs", "img"), "directory for the pictures")
 	flag.StringVar(&o.owr, "owr", "", "binary to measure; built from this checkout when empty")
@@ -64,6 +68,12 @@ func main() {
 	}
 	if rows == "" {
 		o.rows = nil
+		if !o.quick {
+			o.into = cmp.Or(o.into, filepath.Join(o.results, "full.json"))
+		}
+	}
+	if !slices.ContainsFunc(catalog, func(r benchRow) bool { return r.wanted(o) }) {
+		exit(fmt.Errorf("-rows %q matches no row: -list names them", rows))
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -83,6 +93,7 @@ func (o *options) setDefaults() {
 			o.rounds = 3
 		}
 	}
+	o.trafficWindow = cmp.Or(o.window, time.Second)
 	if o.window == 0 {
 		o.window = 4 * time.Second
 		if o.quick {
@@ -106,20 +117,18 @@ func run(ctx context.Context, o options) (bool, error) {
 		return false, err
 	}
 	defer l.close()
-	out, err := newResults(o)
-	if err != nil {
-		return false, err
-	}
+	out, machine := new(results), describeMachine()
+	command := strings.Join(append([]string{"bench"}, os.Args[1:]...), " ")
 	for _, r := range catalog {
 		if !r.wanted(o) {
 			continue
 		}
 		at, busy, ours := time.Now(), busySeconds(), ourSeconds()
 		fmt.Printf("--- %s: %s\n", r.name, r.title)
-		l.row = r.name
+		l.row, machine.LoadBefore = r.name, loadAverage()
 		figures, err := r.measure(l)
 		l.endAll()
-		others := (busySeconds() - busy - ourSeconds() + ours) / time.Since(at).Seconds() / float64(out.Machine.Cores)
+		others := (busySeconds() - busy - ourSeconds() + ours) / time.Since(at).Seconds() / float64(machine.Cores)
 		if ctx.Err() != nil {
 			return false, context.Cause(ctx)
 		}
@@ -132,21 +141,17 @@ func run(ctx context.Context, o options) (bool, error) {
 			f.Row = r.name
 			f.print(os.Stdout)
 		}
-		out.replace(rowRun{Name: r.name, Seconds: time.Since(at).Seconds(), Others: others}, figures)
+		machine.LoadAfter = loadAverage()
+		row := rowRun{Name: r.name, Seconds: time.Since(at).Seconds(), Others: others, Command: command, Machine: machine}
+		out.replace(row, figures)
+		if o.into != "" {
+			if err := save(o.into, o.images, row, figures); err != nil {
+				return false, fmt.Errorf("save %s in %s: %w", r.name, o.into, err)
+			}
+		}
 		fmt.Printf("    %.0f s; other programs took %.1f %% of the machine\n", time.Since(at).Seconds(), 100*others)
 	}
-	out.Machine.LoadAfter = loadAverage()
 	fmt.Println()
 	out.table(os.Stdout)
-	path, err := out.write(o)
-	if err != nil {
-		return false, err
-	}
-	fmt.Println("\nresults:", path)
-	if !o.quick {
-		if err := draw(out, o.images); err != nil {
-			return false, err
-		}
-	}
 	return out.withinWide(), nil
 }

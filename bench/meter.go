@@ -15,42 +15,17 @@ type meter struct {
 	profiled map[string]bool // by name
 }
 
-// A side is one of the systems that a row measures in turn.
-type side struct {
-	name      string
-	processes []*process // whose CPU time is counted
-	extra     []*process // counted separately, such as the Redis of the Lua room
-	address   string
-	headers   []string
-}
-
 // A sample is the result of one window of one side.
 type sample struct {
 	rate   float64 // requests per second
 	micros float64 // CPU per request
-	extra  float64 // CPU of extra per request
 	client float64 // how busy the client was: 1 means one core
 }
 
-// sampleWrk measures one side for one window.
-func (m *meter) sampleWrk(s side) (sample, error) {
-	before, extra := cpuOfAll(s.processes), cpuOfAll(s.extra)
-	profiled := m.profile("proxied-"+s.name, s.processes)
-	r, err := m.wrk(s.address, "/", 32, m.o.window, s.headers...)
-	if err != nil {
-		return sample{}, err
-	}
-	out := sample{
-		rate: r.rate(), micros: 1e6 * (cpuOfAll(s.processes) - before) / r.requests,
-		extra: 1e6 * (cpuOfAll(s.extra) - extra) / r.requests, client: r.client / r.seconds,
-	}
-	return out, profiled()
-}
-
-// sampleLoad does the same with our own client. Only the row's first side is profiled.
+// sampleLoad measures one side for one window. Only the row's first side is profiled.
 func (m *meter) sampleLoad(processes []*process, d load, statuses ...int) (sample, report, error) {
 	before := cpuOfAll(processes)
-	profiled := m.profile(m.row, processes)
+	profiled := m.profile(m.row, processes, m.o.window)
 	r, err := d.run(m.of.ctx)
 	if err == nil {
 		err = r.only(statuses...)

@@ -16,7 +16,7 @@ const nginxHead = `daemon off;
 pid %[1]s/pid;
 error_log %[1]s/error.log warn;
 worker_processes %[2]d;
-worker_rlimit_nofile 65536;
+worker_rlimit_nofile 16384;
 events { worker_connections 16384; }
 `
 
@@ -61,7 +61,9 @@ const nginxUpstream = `
 `
 
 const nginxProxied = `
-      proxy_pass http://origin;
+      proxy_pass http://origin;` + nginxForwarded
+
+const nginxForwarded = `
       proxy_http_version 1.1;
       proxy_set_header Connection "";
       proxy_set_header Host $http_host;
@@ -70,18 +72,3 @@ const nginxProxied = `
       proxy_set_header X-Forwarded-Proto $scheme;
       proxy_set_header X-Forwarded-Host $http_host;
 `
-
-// plainNginx starts nginx as a proxy that makes no decisions.
-func (l *lab) plainNginx(origin string) (*process, string, error) {
-	address := l.address()
-	p, err := l.nginx("nginx", 2, "", fmt.Sprintf(nginxUpstream, origin)+fmt.Sprintf(`
-  server {
-    listen %s backlog=4096;
-    location / {%s    }
-  }
-`, address, nginxProxied))
-	if err != nil {
-		return nil, "", err
-	}
-	return p, address, l.awaitHTTP(p, address, "/", 200)
-}

@@ -48,6 +48,7 @@ type place struct {
 	snapshot  bool
 	core      string // for taskset, for all nodes; empty: any
 	env       []string
+	firstEnv  []string // for the first node alone
 }
 
 // ttl is used for the limits of all clusters. It is so long that no visitor expires during a
@@ -91,6 +92,7 @@ func (l *lab) cluster(at place) (*cluster, error) {
 			n.env = append(n.env, "WR_PEERS="+strings.Join(peers, ","))
 		}
 	}
+	c.nodes[0].env = append(c.nodes[0].env, at.firstEnv...)
 	if err := c.fill(at); err != nil {
 		return nil, err
 	}
@@ -127,7 +129,7 @@ func (c *cluster) check(at place) error {
 
 func (n *node) start() error { return n.spawn(n.env, n.l.owr, "serve") }
 
-func (n *node) awaitReady() error { return n.l.awaitHTTP(&n.process, n.public, "/wr_ready", 200) }
+func (n *node) awaitReady() error { return n.l.awaitHTTP(&n.process, n.admin, "/readyz", 200) }
 
 // A status is the part of /v1/status that the bench uses.
 type status struct {

@@ -15,7 +15,7 @@ import (
 // profile records where the processes spend their time during one window. Then it writes the
 // functions, sorted by their own time, to profile-NAME.txt next to the results. Without -perf it
 // does nothing. A window that was recorded has other figures than one that was not.
-func (m *meter) profile(name string, processes []*process) (wait func() error) {
+func (m *meter) profile(name string, processes []*process, window time.Duration) (wait func() error) {
 	if !m.o.perf || m.profiled[name] {
 		return func() error { return nil }
 	}
@@ -28,7 +28,7 @@ func (m *meter) profile(name string, processes []*process) (wait func() error) {
 			pids = append(pids, strconv.Itoa(child))
 		}
 	}
-	seconds := fmt.Sprint(max(0.5, m.o.window.Seconds()-0.2))
+	seconds := fmt.Sprint(max(0.5, window.Seconds()-0.2))
 	record := exec.CommandContext(m.of.ctx, "perf", "record", "-q", "-F", "1999", "-o", data, "-p", strings.Join(pids, ","), "--", "sleep", seconds)
 	done := make(chan error, 1)
 	go func() {

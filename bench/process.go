@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"time"
+	"unsafe"
 )
 
 // A process is a child process. The bench ends it by its pid, and it ends when the bench does.
@@ -112,18 +113,15 @@ func (p *process) cpu() float64 {
 	return total
 }
 
-// ticksPerSecond is the unit of /proc/PID/stat. It is the same on every Linux that Go supports.
+// ticksPerSecond is the unit of /proc/stat. It is the same on every Linux that Go supports.
 const ticksPerSecond = 100
 
+// cpuOf reads the CPU clock of a process, as clock_getcpuclockid(3) names it. The ticks of /proc
+// are too coarse for a window of one second. A process that has ended counts as 0.
 func cpuOf(pid int) float64 {
-	text := readFile(fmt.Sprintf("/proc/%d/stat", pid))
-	fields := strings.Fields(text[strings.LastIndexByte(text, ')')+1:])
-	if len(fields) < 13 {
-		return 0
-	}
-	user, _ := strconv.ParseFloat(fields[11], 64)
-	system, _ := strconv.ParseFloat(fields[12], 64)
-	return (user + system) / ticksPerSecond
+	var t syscall.Timespec
+	_, _, _ = syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, uintptr(^pid<<3|2), uintptr(unsafe.Pointer(&t)), 0)
+	return float64(t.Nano()) / 1e9
 }
 
 func childrenOf(pid int) []int {
@@ -137,8 +135,18 @@ func childrenOf(pid int) []int {
 }
 
 // memory returns the resident size of the process in bytes.
-func (p *process) memory() float64 {
-	fields := strings.Fields(readFile(fmt.Sprintf("/proc/%d/statm", p.pid())))
+func (p *process) memory() float64 { return memoryOf(p.pid()) }
+
+func (p *process) memoryWithChildren() float64 {
+	total := p.memory()
+	for _, pid := range childrenOf(p.pid()) {
+		total += memoryOf(pid)
+	}
+	return total
+}
+
+func memoryOf(pid int) float64 {
+	fields := strings.Fields(readFile(fmt.Sprintf("/proc/%d/statm", pid)))
 	if len(fields) < 2 {
 		return 0
 	}

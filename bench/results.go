@@ -4,23 +4,17 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"text/tabwriter"
-	"time"
 )
 
-// results holds everything that a run has measured.
+// results holds the latest run of each row.
 type results struct {
-	Machine machine   `json:"machine"`
-	Command string    `json:"command"`
-	Rounds  int       `json:"rounds"`
-	Window  float64   `json:"window_seconds"`
-	Quick   bool      `json:"quick"`
 	Rows    []rowRun  `json:"rows"`
 	Figures []*figure `json:"figures"`
 }
@@ -31,16 +25,8 @@ type rowRun struct {
 	Seconds float64 `json:"seconds"`
 	Others  float64 `json:"others"` // the share of the machine's CPU time that other programs took; near 0 on a quiet machine
 	Failed  string  `json:"failed,omitempty"`
-}
-
-func newResults(o options) (*results, error) {
-	if o.into != "" {
-		return readResults(o.into)
-	}
-	return &results{
-		Machine: describeMachine(), Command: strings.Join(append([]string{"bench"}, os.Args[1:]...), " "),
-		Rounds: o.rounds, Window: o.window.Seconds(), Quick: o.quick,
-	}, nil
+	Command string  `json:"command"`
+	Machine machine `json:"machine"`
 }
 
 // replace puts the figures of a row at its place in the catalog, and removes those of an earlier
@@ -84,6 +70,9 @@ func (r *results) table(w io.Writer) {
 			base = fmt.Sprintf("%s (%s to %s) %s", number(f.Baseline.Median), number(f.Baseline.Min), number(f.Baseline.Max), f.Baseline.Name)
 			ratio = fmt.Sprintf("%.3f", f.Ratio)
 		}
+		if f.Other != nil {
+			base += fmt.Sprintf("; %s %s", number(f.Other.Median), f.Other.Name)
+		}
 		if f.Target != nil {
 			target = f.Target.Op + " " + number(f.Target.Value)
 		}
@@ -102,24 +91,22 @@ func (r *results) table(w io.Writer) {
 	}
 }
 
-// write saves the results as JSON and returns the file's path.
-func (r *results) write(o options) (string, error) {
-	if err := os.MkdirAll(o.results, 0o755); err != nil {
-		return "", err
+// save replaces one row in a results file, and draws the charts from that file. The other rows stay
+// as they are.
+func save(path, images string, row rowRun, figures []*figure) error {
+	r, err := readResults(path)
+	if errors.Is(err, os.ErrNotExist) {
+		r, err = new(results), os.MkdirAll(filepath.Dir(path), 0o755)
 	}
-	path := o.into
-	if path == "" {
-		kind := "full"
-		if r.Quick {
-			kind = "quick"
-		}
-		path = filepath.Join(o.results, kind+"-"+time.Now().UTC().Format("20060102-150405")+".json")
+	if err != nil {
+		return err
 	}
+	r.replace(row, figures)
 	text, err := json.MarshalIndent(r, "", " ")
 	if err != nil {
-		return "", err
+		return err
 	}
-	return path, os.WriteFile(path, append(text, '\n'), 0o644)
+	return errors.Join(os.WriteFile(path, append(text, '\n'), 0o644), draw(r, images))
 }
 
 func readResults(path string) (*results, error) {

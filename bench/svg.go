@@ -121,14 +121,7 @@ func (c chart) svg() string {
 	x := newAxis(xs, c.logX, false, plotLeft, plotLeft+plotWidth)
 	y := newAxis(ys, c.logY, c.fromZero, plotTop+plotHeight, plotTop)
 	var b strings.Builder
-	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" role="img" aria-label="%s" font-family="system-ui, sans-serif" font-size="13">
-<style>
- text { fill: %s } .grid { stroke: %s; stroke-opacity: .35 } .axis { stroke: %s } .back { fill: #ffffff }
- @media (prefers-color-scheme: dark) { text { fill: %s } .back { fill: #0d1117 } }
-</style>
-<rect class="back" width="100%%" height="100%%" rx="6"/>
-<text x="%d" y="26" font-size="16" font-weight="600">%s</text>
-`, chartWidth, chartHeight, escape(c.title), darkest, gridTint, gridTint, lightest, plotLeft, escape(c.title))
+	b.WriteString(svgHead(c.title))
 	for _, v := range x.ticks {
 		fmt.Fprintf(&b, `<line class="grid" x1="%.1f" x2="%.1f" y1="%d" y2="%d"/><text x="%.1f" y="%d" text-anchor="middle">%s</text>`+"\n",
 			x.at(v), x.at(v), plotTop, plotTop+plotHeight, x.at(v), plotTop+plotHeight+20, label(v))
@@ -160,6 +153,38 @@ func (c chart) svg() string {
 	return b.String()
 }
 
+func svgHead(title string) string {
+	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" role="img" aria-label="%s" font-family="system-ui, sans-serif" font-size="13">
+<style>
+ text { fill: %s } .grid { stroke: %s; stroke-opacity: .35 } .axis { stroke: %s } .back { fill: #ffffff }
+ @media (prefers-color-scheme: dark) { text { fill: %s } .back { fill: #0d1117 } }
+</style>
+<rect class="back" width="100%%" height="100%%" rx="6"/>
+<text x="%d" y="26" font-size="16" font-weight="600">%s</text>
+`, chartWidth, chartHeight, escape(title), darkest, gridTint, gridTint, lightest, plotLeft, escape(title))
+}
+
+// ratioBars draws one bar for the ratio of each figure, and a line at 1.
+func ratioBars(title string, figures []*figure) string {
+	ratios := []float64{1}
+	for _, f := range figures {
+		ratios = append(ratios, f.Ratio)
+	}
+	const left, right, height = 250, chartWidth - 70, chartHeight - plotTop - 30
+	x := newAxis(ratios, false, true, left, right)
+	var b strings.Builder
+	b.WriteString(svgHead(title))
+	for i, f := range figures {
+		y := plotTop + i*height/len(figures)
+		fmt.Fprintf(&b, `<text x="%d" y="%d" text-anchor="end">%s</text>`, left-8, y+13, escape(f.What))
+		fmt.Fprintf(&b, `<rect x="%d" y="%d" width="%.1f" height="17" fill="%s"/>`, left, y, x.at(f.Ratio)-left, colors[0])
+		fmt.Fprintf(&b, `<text x="%d" y="%d">%.2f ×</text>`+"\n", right+10, y+13, f.Ratio)
+	}
+	fmt.Fprintf(&b, `<path class="axis" stroke-width="2" d="M%.1f %dv%d"/>`, x.at(1), plotTop-6, height+6)
+	fmt.Fprintf(&b, `<text x="%.1f" y="%d" text-anchor="middle">the same cost</text>`, x.at(1), chartHeight-14)
+	return b.String() + "\n</svg>\n"
+}
+
 func (c curve) path(x, y axis) string {
 	var b strings.Builder
 	for i, p := range c.points {
@@ -183,14 +208,14 @@ func escape(text string) string {
 
 // draw makes the charts for which the results have the figures.
 func draw(r *results, dir string) error {
-	pictures := map[string]chart{}
+	pictures := map[string]string{}
 	add := func(file string, c chart) {
 		for _, curve := range c.curves {
 			if len(curve.points) == 0 {
 				return
 			}
 		}
-		pictures[file] = c
+		pictures[file] = c.svg()
 	}
 	cost, base := r.curve("cost", (*figure).ofSubject), r.curve("cost", (*figure).ofBaseline)
 	add("cost.svg", chart{
@@ -205,13 +230,19 @@ func draw(r *results, dir string) error {
 		title: "An arrival on three nodes, fsync on, as load grows", x: "arrivals/s", y: "milliseconds", fromZero: true,
 		curves: []curve{{name: "p50", points: r.curve("latency50", (*figure).ofSubject)}, {name: "p99", points: r.curve("latency99", (*figure).ofSubject)}},
 	})
+	var bars []*figure
 	for _, f := range r.Figures {
 		switch f.Curve {
+		case "traffic":
+			bars = append(bars, f)
 		case "failover":
 			add("failover.svg", timelineChart("The leader is killed", "kill -9", f.Points))
 		case "handover":
 			add("handover.svg", timelineChart("The leader is stopped on purpose", "SIGTERM", f.Points))
 		}
+	}
+	if len(bars) > 0 {
+		pictures["traffic.svg"] = ratioBars("CPU per request against the better one of nginx and HAProxy", bars)
 	}
 	if len(pictures) == 0 {
 		return nil
@@ -219,8 +250,8 @@ func draw(r *results, dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	for file, c := range pictures {
-		if err := os.WriteFile(filepath.Join(dir, file), []byte(c.svg()), 0o644); err != nil {
+	for file, text := range pictures {
+		if err := os.WriteFile(filepath.Join(dir, file), []byte(text), 0o644); err != nil {
 			return err
 		}
 	}
