@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -105,22 +104,27 @@ func fill(args []string) error {
 
 // arriveAll lets the visitors with these numbers arrive, many at once and roughly in order.
 func arriveAll(ctx context.Context, n *owr.Node, from, to int) error {
-	const together = 2000
-	var wg sync.WaitGroup
+	const together = 30_000
+	room := n.Room(queue.DefaultRoom)
+	until, _ := ctx.Deadline()
 	errs := make(chan error, together)
+	decided := func(_ queue.Decision, err error) { errs <- err }
 	for first := from; first < to; first += together {
-		for i := first; i < min(first+together, to); i++ {
-			wg.Go(func() {
-				if _, err := n.Room(queue.DefaultRoom).Submit(ctx, queue.Command{Kind: queue.KindArrive, Token: visitorToken(i)}); err != nil {
-					errs <- err
-				}
-			})
+		count := min(together, to-first)
+		for i := range count {
+			if err := room.SubmitFunc(until, queue.Command{Kind: queue.KindArrive, Token: visitorToken(first + i)}, decided); err != nil {
+				return err
+			}
 		}
-		wg.Wait()
-		select {
-		case err := <-errs:
-			return err
-		default:
+		for range count {
+			select {
+			case err := <-errs:
+				if err != nil {
+					return err
+				}
+			case <-ctx.Done():
+				return ctx.Err()
+			}
 		}
 	}
 	return nil
