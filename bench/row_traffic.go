@@ -145,9 +145,10 @@ func (t traffic) sample(l *lab, s side, nextCookie func() []byte) (sample, error
 	sleep(ctx, window)
 	cpu = cpuOfAll(s.processes) - cpu
 	requests, seconds := float64(answered.Load()-before), time.Since(begun).Seconds()
+	err := profiled() // perf starts late, and needs the load to its end
 	stop()
 	ended.Wait()
-	if err := cmp.Or(cmp.Or(errs...), profiled()); err != nil {
+	if err := cmp.Or(cmp.Or(errs...), err); err != nil {
 		return sample{}, err
 	}
 	if requests == 0 {
