@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/openwaitingroom/owr/proxy/access"
 	"github.com/openwaitingroom/owr/proxy/gate"
 	"github.com/openwaitingroom/owr/proxy/http1"
 	"github.com/openwaitingroom/owr/proxy/identity"
+	"github.com/openwaitingroom/owr/proxy/internal/dispatch"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 	"github.com/openwaitingroom/owr/proxy/via"
 	"github.com/openwaitingroom/owr/queue"
@@ -26,7 +26,10 @@ func TestHotPathAllocatesNothing(t *testing.T) {
 	}
 	_, cookie := room.Active(t)
 	block := []byte("Host: shop.test\r\nUser-Agent: x\r\nAccept: text/html\r\nCookie: theme=dark; a={\"b\":1}\r\nCookie: b=2; " + cookie + "\r\nX-A: b\r\n\r\n")
-	x := &exchange{}
+	var x struct {
+		head http1.Head
+		from via.Sender
+	}
 	method, target, proto := []byte("GET"), []byte("/shop?item=7"), []byte("HTTP/1.1")
 	peer := via.PeerAddr(tcpAddr(t, "192.0.2.1:99"))
 	admitted := 0
@@ -35,7 +38,7 @@ func TestHotPathAllocatesNothing(t *testing.T) {
 			t.Fatal(r)
 		}
 		x.from = s.proxies.SenderOf(peer, x.head.Fields)
-		if v := s.first().gate.Decide(s.base, &x.head, &x.from, false); v.Outcome == gate.LetIn && !v.Tell {
+		if v := s.first().Gate.Decide(s.base, &x.head, &x.from, false); v.Outcome == gate.LetIn && !v.Tell {
 			admitted++
 		}
 	}); n != 0 {
@@ -53,14 +56,13 @@ func TestHotPathAllocatesNothing(t *testing.T) {
 		t.Error("no token")
 	}
 	out := make([]byte, 0, 4096)
-	if n := testing.AllocsPerRun(100, func() { out = s.first().origin.AppendRequest(out[:0], &x.head, &x.from) }); n > 2 {
+	if n := testing.AllocsPerRun(100, func() { out = s.first().Origin.AppendRequest(out[:0], &x.head, &x.from) }); n > 2 {
 		t.Errorf("the head to the origin allocates %v times", n)
 	}
 }
 
-// With rooms, rules and 64 sites to choose from, finding the room of a request allocates nothing
-// either.
-func TestFindAllocatesNothing(t *testing.T) {
+// With rooms, rules and 64 sites to choose from, the dispatcher allocates nothing either.
+func TestTheDispatcherAllocatesNothing(t *testing.T) {
 	room := roomtest.New(t, 10)
 	cfg := testConfig(t, room, "http://127.0.0.1:1")
 	s, err := New(cfg)
@@ -77,15 +79,19 @@ func TestFindAllocatesNothing(t *testing.T) {
 	if err := s.Apply(p); err != nil {
 		t.Fatal(err)
 	}
-	h := &http1.Head{}
-	if r := h.ReadRaw([]byte(request("GET", "/room42/x?y=1", "", "Accept: text/html", "X-A: b", "X-Forwarded-For: 192.0.2.2")), gate.LongestTarget); r != nil {
+	_, cookie := room.Active(t)
+	x, meter := new(dispatch.Request), s.dispatcher.SharedMeter()
+	h := &x.Head
+	if r := h.ReadRaw([]byte(request("GET", "/room42/x?y=1", "", "Accept: text/html", "X-A: b", "Cookie: "+cookie, "X-Forwarded-For: 192.0.2.2")), gate.LongestTarget); r != nil {
 		t.Fatal(r)
 	}
 	peer, found := via.PeerAddr(tcpAddr(t, "192.0.2.1:99")), ""
 	if n := testing.AllocsPerRun(100, func() {
-		w, _ := s.plan.Load().find(access.Begin(nil, nil, time.Now()), h, peer)
-		found = w.config.Name
-		w.rec.Release()
+		s.dispatcher.Begin(x, time.Now(), 0, "")
+		if x.Start(peer) == dispatch.Forward {
+			found = x.Room.Config.Name
+		}
+		x.Finish(&meter)
 	}); n != 0 || found != "room42" {
 		t.Errorf("%v allocations for %q", n, found)
 	}
@@ -94,7 +100,7 @@ func TestFindAllocatesNothing(t *testing.T) {
 // A whole request of a visitor inside, on an event loop.
 func TestAProxiedRequestAllocatesNothing(t *testing.T) {
 	if *secure || *goroutines || runtime.GOOS != "linux" {
-		t.Skip("a goroutine that serves a connection allocates")
+		t.Skip("fasthttp and crypto/tls allocate")
 	}
 	if n := testing.Benchmark(BenchmarkForward).AllocsPerOp(); n != 0 {
 		t.Errorf("%d allocations", n)

@@ -3,7 +3,6 @@ package proxy
 import (
 	"net"
 	"net/http"
-	"net/netip"
 	"regexp"
 	"strings"
 	"testing"
@@ -39,9 +38,7 @@ func TestEveryAnswerOfItsOwn(t *testing.T) {
 	conns := serve(t, room, silent, func(c *Config) { c.MaxConnsPerIP = 1 })
 	first := conns.dial() // keeps its place
 	eventually(t, "the first connection is there", func() bool {
-		conns.conns.mu.Lock()
-		defer conns.conns.mu.Unlock()
-		return conns.conns.of[netip.MustParseAddr("127.0.0.1")] == 1
+		return conns.metric("owr_connections") == 1
 	})
 	draining := serve(t, room, silent, nil)
 	draining.Drain()

@@ -156,7 +156,7 @@ func BenchmarkDecide(b *testing.B) {
 		for n := int(seed.Add(1)) * 7919; pb.Next(); n++ {
 			at := n % rows * size
 			fields[1].Value = cookies[at : at+size]
-			if v := s.first().gate.Decide(s.base, h, &via.Sender{}, false); v.Outcome != gate.LetIn || v.Tell {
+			if v := s.first().Gate.Decide(s.base, h, &via.Sender{}, false); v.Outcome != gate.LetIn || v.Tell {
 				b.Errorf("verdict %+v", v)
 				return
 			}

@@ -12,8 +12,7 @@ import (
 // An originBody is the body of a response. fasthttp reads it after the handler has returned, and
 // always closes it.
 type originBody struct {
-	s    *Server
-	way  way // of the request
+	x    *exchange
 	conn *origin.Conn
 	up   *upload
 	keep bool // the connection may serve another request after both bodies
@@ -26,14 +25,14 @@ type originBody struct {
 // newBody returns the body of a response to the client's current request.
 func newBody(c *clientConn, r relayed) *originBody {
 	return &originBody{
-		s: c.s, way: c.way, conn: r.conn, up: r.up, keep: r.head.Keep, body: http1.NewBodyReader(r.conn.Reader, r.head.Length), Presence: r.Presence,
+		x: &c.x, conn: r.conn, up: r.up, keep: r.head.Keep, body: http1.NewBodyReader(r.conn.Reader, r.head.Length), Presence: r.Presence,
 	}
 }
 
 // streams keeps the request counted as in flight after its handler has returned.
 func (b *originBody) streams() {
 	b.counted = true
-	b.s.metrics.inFlight.Inc()
+	b.x.c.meter.InFlight.Add(1)
 }
 
 // Read reads from the origin.
@@ -43,7 +42,7 @@ func (b *originBody) Read(p []byte) (int, error) {
 		b.Beat()
 	}
 	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, origin.ErrClientGone) {
-		b.way.erred(origin.AsError(err, origin.FaultCut))
+		b.x.Erred(origin.AsError(err, origin.FaultCut))
 	}
 	return n, err
 }
@@ -95,12 +94,12 @@ func (b *originBody) finish() {
 		whole = b.up.complete
 	}
 	if whole && b.body.Ended && b.keep {
-		b.way.origin.Put(b.conn)
+		b.x.Room.Origin.Put(b.conn)
 	} else {
-		b.way.origin.Discard(b.conn)
+		b.x.Room.Origin.Discard(b.conn)
 	}
 	if b.counted {
-		b.s.metrics.inFlight.Dec()
+		b.x.c.meter.InFlight.Add(-1)
 	}
 	b.Presence.End()
 }

@@ -128,9 +128,9 @@ func (s *stand) overdue() float64 {
 			continue
 		}
 		var all []gate.Presence
-		for range s.first().config.Gate.VisitorConcurrency {
+		for range s.first().Config.Gate.VisitorConcurrency {
 			in := gate.Verdict{Outcome: gate.LetIn, Token: token}
-			if all = append(all, s.first().gate.Conclude(&http1.Head{}, &via.Sender{}, &in)); in.Outcome != gate.LetIn {
+			if all = append(all, s.first().Gate.Conclude(&http1.Head{}, &via.Sender{}, &in)); in.Outcome != gate.LetIn {
 				n++
 				break
 			}

@@ -75,8 +75,8 @@ type Config struct {
 	// that visitors inside find connections.
 	Push push.Config
 
-	// Loops is how many threads serve the connections of active visitors (only on Linux, and
-	// without TLS on either side). The default is one for each core; a negative number means none.
+	// Loops is how many threads serve the common requests (only on Linux). The default is one for
+	// each core; a negative number means none.
 	Loops int
 }
 

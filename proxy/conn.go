@@ -1,12 +1,10 @@
 package proxy
 
 import (
-	"errors"
+	"crypto/tls"
 	"io"
-	"math/rand/v2"
 	"net"
 	"net/netip"
-	"os"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -17,15 +15,17 @@ import (
 	"github.com/openwaitingroom/owr/internal/flow"
 	"github.com/openwaitingroom/owr/proxy/gate"
 	"github.com/openwaitingroom/owr/proxy/http1"
+	"github.com/openwaitingroom/owr/proxy/internal/dispatch"
+	"github.com/openwaitingroom/owr/proxy/internal/loop"
 	"github.com/openwaitingroom/owr/proxy/origin"
-	"github.com/openwaitingroom/owr/proxy/via"
 )
 
 // The states of a client's connection.
 const (
 	connIdle   int32 = iota // between two requests, or before the first
 	connActive              // in a request or a tunnel
-	connClosed              // closed by us while idle
+	connClosed              // closed by us
+	connMoved               // an event loop has it
 )
 
 // A client may still be sending when we close its connection. We then close our side first, and
@@ -44,27 +44,21 @@ const (
 // client, "writer" the one that writes to it.
 type clientConn struct {
 	net.Conn // TCP, or TLS over TCP
-	// peer is read by the reader. The goroutine that closes the connection reads it under
-	// clientConns.mu.
+	// peer is read by the reader. The goroutine that closes the connection reads it after
+	// disown.
 	peer       netip.Addr
 	born       time.Time // when a goroutine took the connection
 	s          *Server
 	paced      *flow.Conn // the TCP connection below TLS; nil without TLS
 	tlsVersion string     // such as 1.3; empty without TLS
-	tally      int        // the number of the tally that counts its requests
+	meter      dispatch.Meter
 
 	// x is the request that is being read or served. It belongs to the reader, then to the
 	// request's handler.
-	x *exchange
-	// unread is what the fast path has read and left to fasthttp. It belongs to the reader.
-	unread []byte
-	// counted says that an event loop has begun the first request in unread: the limits of its
-	// visitor have counted it, and way is its way. It belongs to the reader.
-	counted bool
-	// way is that of the request that is being served, or was last. It belongs to the handler of
-	// the request.
-	way      way
-	siteName gate.SiteName // belongs to the handler too
+	x exchange
+	// unread is what has been read and fasthttp has not got yet. It belongs to the reader.
+	unread   []byte
+	siteName gate.SiteName // belongs to the handler
 	// ahead is how many bytes of the answer were sent before the answer was there (see ending). It
 	// belongs to the writer.
 	ahead   int
@@ -88,6 +82,9 @@ type clientConn struct {
 // Read reads for fasthttp. It returns bytes of the current request only, and reads the request's
 // head on the way.
 func (c *clientConn) Read(p []byte) (int, error) {
+	if c.state.Load() == connMoved {
+		return 0, io.EOF
+	}
 	if err := c.framer.Before(); err != nil {
 		return 0, err
 	}
@@ -102,7 +99,7 @@ func (c *clientConn) Read(p []byte) (int, error) {
 		return 0, err
 	}
 	n, err := c.Conn.Read(p)
-	c.s.tallies.all[c.tally].client.in.Add(int64(n))
+	c.meter.Client.In.Add(int64(n))
 	ours := c.take(p[:n])
 	if ours < n {
 		c.unread = append(c.unread, p[ours:n]...)
@@ -116,20 +113,19 @@ func (c *clientConn) Read(p []byte) (int, error) {
 // take passes new bytes to the framer, and returns how many of them belong to the current request.
 func (c *clientConn) take(data []byte) int {
 	n, headEnds := c.framer.Take(data)
-	if c.way.rec != nil {
-		c.way.rec.In += int64(n) // of a body, or of a tunnel
+	if c.x.Rec != nil {
+		c.x.Rec.In += int64(n) // of a body, or of a tunnel
 	}
 	if headEnds {
-		c.x = exchanges.Get().(*exchange)
 		c.x.decided = false
-		c.begin(len(c.framer.Head))
-		switch r := c.x.head.ReadRaw(c.framer.Head, gate.LongestTarget); {
+		c.s.dispatcher.Begin(&c.x.Request, time.Now(), len(c.framer.Head), c.tlsVersion)
+		switch r := c.x.Head.ReadRaw(c.framer.Head, gate.LongestTarget); {
 		case r != nil:
 			c.framer.Refuse(r)
-		case c.s.cfg.MaxBody > 0 && c.x.head.Length > c.s.cfg.MaxBody:
+		case c.s.cfg.MaxBody > 0 && c.x.Head.Length > c.s.cfg.MaxBody:
 			c.framer.Refuse(&http1.Refusal{Status: 413, Reason: "body"})
 		default:
-			c.framer.Body(c.x.head.Length)
+			c.framer.Body(c.x.Head.Length)
 		}
 	}
 	return n
@@ -146,20 +142,37 @@ func (c *clientConn) refused(n int) error {
 // newClientConn wraps a connection that the server has accepted.
 func newClientConn(s *Server, conn net.Conn, peer netip.Addr) *clientConn {
 	pace := flow.NewRate(s.cfg.MinRate, s.cfg.StallTimeout)
-	return &clientConn{
-		Conn: conn, peer: peer, born: time.Now(), s: s, tally: rand.IntN(len(s.tallies.all)), received: pace, sent: pace,
+	c := &clientConn{Conn: conn, peer: peer, born: time.Now(), s: s, meter: s.dispatcher.SharedMeter(), received: pace, sent: pace}
+	c.x.s, c.x.c = s, c
+	return c
+}
+
+// toLoop gives an idle connection to an event loop, and reports whether one took it. wait is how
+// long the next request may take to arrive.
+func (c *clientConn) toLoop(wait time.Duration) bool {
+	conn := loop.Conn{TCP: c.Conn, TLSVersion: c.tlsVersion, Peer: c.peer}
+	if c.paced != nil {
+		conn.TCP, conn.TLS = c.paced.Conn, c.Conn.(*tls.Conn)
+	}
+	moved := c.s.loops.Take(conn, wait, func() bool { return c.state.CompareAndSwap(connIdle, connMoved) })
+	if moved {
+		c.s.conns.disown(c)
+	}
+	return moved
+}
+
+// claim marks the connection as closed. It reports false if an event loop has it.
+func (c *clientConn) claim() bool {
+	for {
+		if state := c.state.Load(); state == connMoved || c.state.CompareAndSwap(state, connClosed) {
+			return state != connMoved
+		}
 	}
 }
 
-// tooSlow counts a connection that is closed because its client makes too little progress, or none.
-func (c *clientConn) tooSlow(err error) {
-	switch {
-	case errors.Is(err, flow.ErrTooSlow):
-		c.s.countLimit(gate.LimitRate)
-	case errors.Is(err, os.ErrDeadlineExceeded):
-		c.s.countLimit(gate.LimitStall)
-	}
-}
+// finished ends the connection's request, if there is one. Only the goroutine that serves the
+// connection may call it.
+func (c *clientConn) finished() { c.x.Finish(&c.meter) }
 
 // Write fails once the client has taken no bytes for the stall time, or too few on average. A slow
 // client that takes enough is served on.
@@ -171,7 +184,7 @@ func (c *clientConn) Write(p []byte) (int, error) {
 	cut -= len(p)
 	n, err := c.send(p)
 	if err != nil {
-		c.tooSlow(err)
+		c.s.count.TooSlow(err)
 	}
 	return cut + n, err
 }
@@ -182,10 +195,10 @@ func (c *clientConn) send(p []byte) (n int, err error) {
 	} else {
 		n, err = flow.Write(c.Conn, &c.writing, p, c.s.cfg.StallTimeout, &c.sent)
 	}
-	if c.way.rec != nil {
-		c.way.rec.Sent(n)
+	if c.x.Rec != nil {
+		c.x.Rec.Sent(n)
 	}
-	c.s.tallies.all[c.tally].client.out.Add(int64(n))
+	c.meter.Client.Out.Add(int64(n))
 	return n, err
 }
 
@@ -219,27 +232,6 @@ func (c *clientConn) ReadFrom(r io.Reader) (int64, error) {
 		}
 		if err != nil {
 			return total, err
-		}
-	}
-}
-
-// writeChunks writes a body in chunks as it arrives. If it returns nil, the body was complete.
-func (c *clientConn) writeChunks(r io.Reader) error {
-	buf := copyBuffers.Get().(*[copySize]byte)
-	defer copyBuffers.Put(buf)
-	for {
-		n, err := r.Read(buf[chunkRoom : copySize-2])
-		if n > 0 {
-			if _, werr := c.Write(frameChunk(buf, n)); werr != nil {
-				return werr
-			}
-		}
-		if errors.Is(err, io.EOF) {
-			_, err = c.Write(http1.LastChunk)
-			return err
-		}
-		if err != nil {
-			return err
 		}
 	}
 }
@@ -279,17 +271,24 @@ func (c *clientConn) Close() error {
 // abort closes the connection at once, even in the middle of a request. With TLS it first takes a
 // moment to send the closing alert, unless a write is in progress.
 func (c *clientConn) abort() error {
+	if !c.claim() {
+		return nil
+	}
 	if c.paced != nil {
 		c.paced.Finish(flow.LastWords)
 	}
 	err := c.Conn.Close()
-	c.once.Do(func() { c.s.connGone(c) })
+	c.once.Do(func() {
+		c.s.conns.disown(c)
+		c.s.count.Release(c.peer)
+		c.login.End()
+	})
 	return err
 }
 
 // cut is abort without TLS's closing alert.
 func (c *clientConn) cut() {
-	if c.paced != nil {
+	if c.claim() && c.paced != nil {
 		_ = c.paced.Conn.Close()
 	}
 	_ = c.abort()
@@ -348,65 +347,26 @@ func clientOf(ctx *fasthttp.RequestCtx) *clientConn {
 	return ctx.Conn().(*clientConn)
 }
 
-// clientConns holds the open connections, for draining and for their limits.
+// clientConns holds the connections that no event loop has.
 type clientConns struct {
-	mu   sync.Mutex
-	all  map[*clientConn]struct{}
-	of   map[netip.Addr]int
-	open int
-	most int // per address; 0: no limit
-	max  int // of all addresses together; 0: no limit
+	mu  sync.Mutex
+	all map[*clientConn]struct{}
 }
 
-// admit counts a new connection until release. If its address already has too many, or the node
-// has, admit returns false and the limit that was reached.
-func (cs *clientConns) admit(peer netip.Addr, counted bool) (gate.Limit, bool) {
+// rename counts a connection for another address from now on, or returns the answer that refuses it.
+func (cs *clientConns) rename(c *clientConn, peer netip.Addr) (refusal []byte) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
-	switch {
-	case counted && cs.of[via.Prefix(peer)] >= cs.most:
-		return gate.LimitAddress, false
-	case cs.max > 0 && cs.open >= cs.max:
-		return gate.LimitConns, false
+	if _, open := cs.all[c]; !open {
+		return nil // it has been cut off, and no address counts it
 	}
-	cs.of[via.Prefix(peer)]++
-	cs.open++
-	return 0, true
-}
-
-// count returns how many connections are open.
-func (cs *clientConns) count() int {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	return cs.open
-}
-
-// remove forgets a closed connection.
-func (cs *clientConns) remove(c *clientConn) {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	delete(cs.all, c)
-	cs.open--
-	cs.forget(c.peer)
-}
-
-// rename counts a connection for another address from now on. It returns false when that address
-// already has too many.
-func (cs *clientConns) rename(c *clientConn, peer netip.Addr, counted bool) bool {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	if counted && cs.of[via.Prefix(peer)] >= cs.most {
-		return false
-	}
-	if _, open := cs.all[c]; open { // else it has been cut off, and no address counts it
-		cs.forget(c.peer)
-		cs.of[via.Prefix(peer)]++
+	if refusal = c.s.count.Rename(c.peer, peer); refusal == nil {
 		c.peer = peer
 	}
-	return true
+	return refusal
 }
 
-// disown records that an event loop has the connection from now on.
+// disown forgets a connection that is closed, or that an event loop has.
 func (cs *clientConns) disown(c *clientConn) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -418,21 +378,6 @@ func (cs *clientConns) own(c *clientConn) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	cs.all[c] = struct{}{}
-}
-
-func (cs *clientConns) release(peer netip.Addr) {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	cs.open--
-	cs.forget(peer)
-}
-
-// forget takes a connection off its address. The caller holds mu.
-func (cs *clientConns) forget(peer netip.Addr) {
-	key := via.Prefix(peer)
-	if cs.of[key]--; cs.of[key] <= 0 {
-		delete(cs.of, key)
-	}
 }
 
 func (cs *clientConns) list() []*clientConn {

@@ -2,6 +2,8 @@ package proxy
 
 import (
 	"time"
+
+	"github.com/openwaitingroom/owr/proxy/internal/conns"
 )
 
 // The whole process shares its file descriptors. If clients could take the last one, the node could
@@ -12,7 +14,7 @@ import (
 //
 // When a share is used up, owr first closes idle connections. It looks at a few of them, and closes
 // the one that has been idle for the longest time, preferably one of a visitor that is not inside.
-// A new connection gets idleGrace to send its request. Otherwise the next flood would push out
+// A new connection gets a second to send its request. Otherwise the next flood would push out
 // every client that is slower than the flood.
 
 // lent is how many descriptors a burst of requests may borrow from the rest of the process, until
@@ -25,21 +27,16 @@ func (cs *clientConns) closeIdle() bool {
 	cs.mu.Lock()
 	var some []*clientConn
 	for c := range cs.all { // in random order
-		if some = append(some, c); len(some) == idleLooks {
+		if some = append(some, c); len(some) == conns.IdleLooks {
 			break
 		}
 	}
 	cs.mu.Unlock()
 	for _, c := range some {
-		if time.Since(c.born) >= idleGrace && c.state.CompareAndSwap(connIdle, connClosed) {
+		if time.Since(c.born) >= conns.IdleGrace && c.state.CompareAndSwap(connIdle, connClosed) {
 			c.cut() // the caller accepts connections, so it cannot wait for TLS's closing alert
 			return true
 		}
 	}
 	return false
 }
-
-const (
-	idleLooks = 16          // how many connections are looked at to choose one
-	idleGrace = time.Second // how long a connection may be idle before a new one may take its place
-)

@@ -34,6 +34,10 @@ func TestDriversAgree(t *testing.T) {
 		{"poll of a page that was given a cookie", "GET", poll + "&c=1", []string{json}},
 		{"a part of a page", "GET", "/a.png", []string{"Sec-Fetch-Mode: no-cors", "Sec-Fetch-Site: same-origin", "Sec-Fetch-Dest: image"}},
 		{"a call of another site", "GET", "/api", []string{json, "Sec-Fetch-Mode: cors", "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: empty"}},
+		{"a form", "POST", "/cart", []string{asPage, "Content-Length: 0"}},
+		{"HEAD", "HEAD", "/shop", []string{asPage}},
+		{"a wrong method", "DELETE", poll, nil},
+		{"readiness", "GET", "/wr_ready", nil},
 		{"the waiting page", "GET", "/queue.html?r=%2Fshop&p=3", []string{asPage}},
 	}
 	settings := map[string]func(*Config){
@@ -91,12 +95,12 @@ func TestDriversAgree(t *testing.T) {
 						}
 						if token, ok := tokenIn(cookie); ok && setting == "busy" {
 							other := gate.Verdict{Outcome: gate.LetIn, Token: token} // the visitor has another request at the site
-							s.first().gate.Conclude(&http1.Head{}, &via.Sender{}, &other)
+							s.first().Gate.Conclude(&http1.Head{}, &via.Sender{}, &other)
 						}
 						seen[way] = effects(t, s.ask(r.method, r.target, lines...), site, room, registry)
 					}
 					if seen["loops"] != seen["fasthttp"] || seen["goroutines"] != seen["fasthttp"] {
-						t.Errorf("%s:\nby an event loop\n%s\nby a goroutine\n%s\nby way of fasthttp\n%s", r.name, seen["loops"], seen["goroutines"], seen["fasthttp"])
+						t.Errorf("%s:\nby an event loop\n%s\nby fasthttp alone\n%s\nhanded to fasthttp\n%s", r.name, seen["loops"], seen["goroutines"], seen["fasthttp"])
 					}
 				}
 			})

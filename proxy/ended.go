@@ -8,110 +8,16 @@ import (
 	"time"
 
 	"github.com/openwaitingroom/owr/proxy/gate"
+	"github.com/openwaitingroom/owr/proxy/internal/conns"
 	"github.com/openwaitingroom/owr/proxy/origin"
 )
-
-// When a client disconnects while the origin is still working, its request to the origin ends too.
-// The client's FIN packet alone does not prove that the client has gone: a client may close only
-// its sending side (shutdown) and still read, and the packet is the same.
-//
-// The difference shows when owr sends something: the system of a client that is gone answers with a
-// reset. TCP keep-alive probes do not help, because Linux acknowledges them for a closed socket. So
-// owr sends bytes that belong to the answer in any case, ahead of the rest: the first bytes of the
-// status line, or zeros before a chunk's size.
-
-const (
-	// endGrace is how long owr waits for the answer after a client has closed its sending side.
-	// After that, owr sends the first byte ahead.
-	endGrace = 100 * time.Millisecond
-	// quietGrace is for a client that closes its sending side during an answer of known length.
-	// There, no byte can be sent ahead. If the origin sends nothing for this long, the client
-	// counts as gone.
-	quietGrace = 1200 * time.Millisecond
-)
-
-// statusAhead is the beginning of every answer. Its bytes are sent ahead one by one.
-const statusAhead = "HTTP/1."
-
-// zerosAhead is how many zeros may stand before a chunk's size. Readers accept 16 digits, and owr's
-// sizes have four.
-const zerosAhead = 6
-
-// A stage says how far the answer to a request has come.
-type stage uint8
-
-const (
-	beforeAnswer stage = iota
-	inChunks           // between two chunks
-	inBody             // in a body of known length, or one that ends with the connection
-)
-
-// stageOf returns the stage of an answer whose body has this length, for a client that knows
-// chunks.
-func stageOf(length int64) stage {
-	if length < 0 {
-		return inChunks
-	}
-	return inBody
-}
-
-// An ending describes a client that has closed its sending side during a request. The zero value is
-// for a client that has not.
-type ending struct {
-	at    time.Time // when owr noticed
-	next  time.Time // when to check again
-	sent  int       // bytes sent ahead in this stage
-	stage stage
-	// moved: the client has been sent bytes of its answer since then. A client that is gone would
-	// have answered them with a reset.
-	moved bool
-}
-
-// see records that the client has closed its sending side.
-func (e *ending) see(now time.Time) {
-	if e.at.IsZero() {
-		e.at, e.next, e.moved = now, now, false
-	}
-}
-
-// probe decides what to do about a client that has closed its sending side. Either the client
-// counts as gone, or probe returns bytes to send ahead (perhaps none), which belong to its answer.
-// The time between two such bytes doubles; the last one is sent after about half a minute.
-func (e *ending) probe(now time.Time, s stage) (bytes string, gone bool) {
-	if e.stage != s {
-		e.stage, e.sent, e.next = s, 0, now
-	}
-	if s == inBody {
-		return "", !e.moved && now.Sub(e.at) > quietGrace
-	}
-	text := statusAhead
-	if s == inChunks {
-		text = "000000"[:zerosAhead]
-	}
-	if e.sent == len(text) || now.Before(e.next) {
-		return "", false
-	}
-	e.next = now.Add(origin.LookEvery << e.sent)
-	e.sent++
-	return text[e.sent-1 : e.sent], false
-}
-
-// A link is what the operating system knows about the other end of a connection.
-type link struct {
-	ended bool // the other end has closed its sending side
-	gone  bool // both sides are closed
-	away  bool // probes or data get no answer
-}
-
-// there reports whether the other end is certainly there.
-func (l link) there() bool { return !l.ended && !l.gone && !l.away }
 
 // A waiting is a request at the origin, with the client that waits for it. It belongs to the
 // goroutine that reads from the origin.
 type waiting struct {
 	client *clientConn
-	ending ending
-	stage  stage
+	ending conns.Ending
+	stage  conns.Stage
 	gate.Presence
 }
 
@@ -125,12 +31,12 @@ func (c *clientConn) waitFor(p gate.Presence) *waiting {
 // its slot. If it is gone, Look returns origin.ErrClientGone, which ends the wait.
 func (w *waiting) Look(now time.Time) error {
 	l := w.client.link()
-	if l.gone {
+	if l.Gone {
 		return origin.ErrClientGone
 	}
-	if l.ended {
-		w.ending.see(now)
-		bytes, gone := w.ending.probe(now, w.stage)
+	if l.Ended {
+		w.ending.See(now)
+		bytes, gone := w.ending.Probe(now, w.stage)
 		if gone {
 			return origin.ErrClientGone
 		}
@@ -138,27 +44,27 @@ func (w *waiting) Look(now time.Time) error {
 			if _, err := w.client.send([]byte(bytes)); err != nil {
 				return origin.ErrClientGone
 			}
-			if w.stage == beforeAnswer {
+			if w.stage == conns.BeforeAnswer {
 				w.client.ahead++
 			}
 		}
 	}
-	if !l.away {
+	if !l.Away {
 		w.Keep()
 	}
 	return nil
 }
 
 // Moved records that the origin has sent something.
-func (w *waiting) Moved() { w.ending.moved = true }
+func (w *waiting) Moved() { w.ending.Moved = true }
 
 // answers records that the answer begins, and which kind of body it has. If the client closed its
 // sending side earlier, its reaction to the head shows whether it is still there.
-func (w *waiting) answers(s stage, now time.Time) {
+func (w *waiting) answers(s conns.Stage, now time.Time) {
 	w.stage = s
-	if s == inBody && w.client != nil && w.client.link().ended {
-		w.ending.see(now)
-		w.ending.moved = true
+	if s == conns.InBody && w.client != nil && w.client.link().Ended {
+		w.ending.See(now)
+		w.ending.Moved = true
 	}
 }
 
@@ -197,22 +103,22 @@ func (w *waiting) During(ctx context.Context) (_ context.Context, stop func()) {
 }
 
 // link returns the state of the client's connection.
-func (c *clientConn) link() link {
+func (c *clientConn) link() conns.Link {
 	conn := c.Conn
 	if c.paced != nil {
 		conn = c.paced.Conn
 	}
 	sc, ok := conn.(syscall.Conn)
 	if !ok {
-		return link{}
+		return conns.Link{}
 	}
 	raw, err := sc.SyscallConn()
 	if err != nil {
-		return link{gone: errors.Is(err, net.ErrClosed)}
+		return conns.Link{Gone: errors.Is(err, net.ErrClosed)}
 	}
-	var l link
-	if raw.Control(func(fd uintptr) { l = linkOf(int(fd)) }) != nil {
-		return link{gone: true} // owr has closed it
+	var l conns.Link
+	if raw.Control(func(fd uintptr) { l = conns.LinkOf(int(fd)) }) != nil {
+		return conns.Link{Gone: true} // owr has closed it
 	}
 	return l
 }

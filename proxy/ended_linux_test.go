@@ -1,8 +1,6 @@
 package proxy
 
 import (
-	"bufio"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -12,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/openwaitingroom/owr/proxy/internal/conns"
 	"github.com/openwaitingroom/owr/proxy/origin"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 	"github.com/openwaitingroom/owr/queue"
@@ -202,7 +201,7 @@ func TestAQuietBody(t *testing.T) {
 		w := s.dial().send("%s", request(method, "/", "", "Cookie: "+cookie))
 		w.closeWrite()
 		step <- struct{}{}
-		<-time.After(quietGrace + 2*origin.LookEvery)
+		<-time.After(conns.QuietGrace + 2*origin.LookEvery)
 		step <- struct{}{}
 		if r, err := w.answer(method); err != nil || r.text != "head tail" {
 			t.Errorf("%s: got %.200q, %v", method, r.text, err)
@@ -322,54 +321,5 @@ func TestAClientThatHangsUpDuringADial(t *testing.T) {
 	}
 	if got := s.metric("owr_origin_errors_total", "connect"); got != 0 || strings.Contains(s.log.String(), "unreachable") {
 		t.Errorf("the origin is blamed %v times", got)
-	}
-}
-
-// The answer to a client that has ended its side.
-func TestEnding(t *testing.T) {
-	var e ending
-	now := time.Now()
-	e.see(now)
-	said, times := "", 0
-	for range 200 {
-		bytes, gone := e.probe(now, beforeAnswer)
-		if gone {
-			t.Fatal("it is gone before the answer")
-		}
-		if said += bytes; bytes != "" {
-			times++
-		}
-		now = now.Add(origin.LookEvery)
-	}
-	if said != statusAhead || times != len(statusAhead) {
-		t.Errorf("said %q in %d", said, times)
-	}
-	said = ""
-	for range 200 {
-		bytes, _ := e.probe(now, inChunks)
-		said += bytes
-		now = now.Add(origin.LookEvery)
-	}
-	if said != strings.Repeat("0", zerosAhead) {
-		t.Errorf("between chunks: %q", said)
-	}
-	if _, gone := e.probe(now, inBody); !gone {
-		t.Error("it is not gone in a quiet body")
-	}
-	e.moved = true
-	if _, gone := e.probe(now, inBody); gone {
-		t.Error("it is gone though it has taken bytes since")
-	}
-}
-
-// Zeros before a chunk's size are no other size.
-func TestZerosAheadOfAChunk(t *testing.T) {
-	text := "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n" + strings.Repeat("0", zerosAhead) + "8000\r\n" + strings.Repeat("x", 0x8000) + "\r\n0000000\r\n\r\n"
-	r, err := http.ReadResponse(bufio.NewReader(strings.NewReader(text)), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if body, err := io.ReadAll(r.Body); err != nil || len(body) != 0x8000 {
-		t.Error(fmt.Sprint(len(body)), err)
 	}
 }

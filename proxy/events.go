@@ -4,77 +4,13 @@ import (
 	"bytes"
 	"net"
 	"sync"
-	"sync/atomic"
 	"time"
-	"unique"
 
-	"github.com/openwaitingroom/owr/proxy/gate"
-	"github.com/openwaitingroom/owr/proxy/http1"
-	"github.com/openwaitingroom/owr/proxy/page"
 	"github.com/openwaitingroom/owr/proxy/push"
-	"github.com/openwaitingroom/owr/queue"
 )
 
 // This file holds the event streams of visitors in line, GET /wr_events. Package push says what is
-// sent when. Event loops serve the streams (events_linux.go). Where a connection has no loop,
-// because of TLS for example, it has a goroutine.
-
-// A liveRoom is the room of a name in the plan in force, for streams that began under an earlier
-// plan. It implements push.Room.
-type liveRoom struct {
-	s    *Server
-	name string
-
-	tallies []atomic.Pointer[roomTally] // by number; nil: it has counted nothing
-	polls   [pollAnswers]atomic.Int64
-}
-
-func (r *liveRoom) now() *room { return r.s.plan.Load().named[r.name] }
-
-// Lookup returns what the room knows of a visitor: nothing, if a new plan does not have the room.
-func (r *liveRoom) Lookup(token queue.Token) queue.View {
-	if in := r.now(); in != nil {
-		return in.config.Gate.Room.Lookup(token)
-	}
-	return queue.View{}
-}
-
-// AppendPlace implements push.Room.
-func (r *liveRoom) AppendPlace(dst []byte, token queue.Token, languages string) ([]byte, push.State) {
-	in := r.now()
-	if in == nil {
-		return dst, push.Over
-	}
-	v, there := in.gate.Peek(token)
-	if !there {
-		return dst, push.Over
-	}
-	dst = page.Events{Set: in.pages}.AppendPlace(dst, &v, languages)
-	if v.Outcome == gate.Called {
-		return dst, push.Called
-	}
-	return dst, push.Waits
-}
-
-// AppendMessage implements push.Room.
-func (r *liveRoom) AppendMessage(dst []byte, languages string) []byte {
-	if in := r.now(); in != nil {
-		return page.Events{Set: in.pages}.AppendMessage(dst, languages)
-	}
-	return dst
-}
-
-// maxLanguages is how many bytes of an Accept-Language a stream keeps.
-const maxLanguages = 256
-
-// newStream returns the stream of a visitor whose request is for one.
-func (r *room) newStream(token queue.Token, h *http1.Head, client push.Client) push.Stream {
-	languages, _ := http1.ValueOf(h.Fields, "accept-language")
-	if len(languages) > maxLanguages {
-		languages = languages[:max(0, bytes.LastIndexByte(languages[:maxLanguages], ','))]
-	}
-	return push.Stream{Token: token, Room: r.live, Client: client, Languages: unique.Make(string(languages))}
-}
+// sent when. Event loops serve most streams. Those here have a goroutine each.
 
 // apartStreams are the streams that goroutines serve, one for each connection. Another goroutine
 // says what they send. It runs while there are streams.
@@ -99,7 +35,7 @@ func (a *apartStreams) run() {
 func (a *apartStreams) turn(now time.Time) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.s.draining.Load() {
+	if a.s.dispatcher.Draining.Load() {
 		a.all.Leave()
 	}
 	func() {
@@ -119,7 +55,7 @@ type apartStream struct {
 
 // Send implements push.Client. A client that has not taken the events before this one is too slow.
 func (c *apartStream) Send(text []byte) bool {
-	if l := c.client.link(); l.ended || l.gone {
+	if l := c.client.link(); l.Ended || l.Gone {
 		return false
 	}
 	select {
@@ -158,27 +94,18 @@ func (a *apartStreams) drop(c *apartStream) {
 	a.all.Drop(&c.Stream)
 }
 
-// sendEvents answers GET /wr_events. The connection closes after the stream. A client of HTTP/1.0
-// could not tell a whole stream from a broken one, and polls.
-func sendEvents(x *exchange) {
-	h := &x.head
-	if string(h.Method) != "GET" || h.Http10 || h.HasBody() {
-		x.send(page.Events{Set: x.pages}.None(h))
+// sendEvents answers GET /wr_events. The connection closes after the stream.
+func (x *exchange) sendEvents() {
+	c := &apartStream{client: x.c, texts: make(chan []byte, 2)}
+	var absent time.Duration
+	if c.Stream, absent = x.NewStream(c); !x.s.apart.add(c, absent) {
+		x.NoStream()
+		x.send()
 		return
 	}
-	v := x.decide(x.s.base, h, &x.from, x.counted)
-	x.conclude(h, &x.from, &v)
-	a := page.Events{Set: x.pages}.Open(h, &v)
-	c := &apartStream{client: x.client(), texts: make(chan []byte, 2)}
-	c.Stream = x.newStream(v.Token, h, c)
-	if !a.Streams || !x.s.apart.add(c, x.config.Gate.Room.Limits().QueueAbsent) {
-		x.send(page.Events{Set: x.pages}.None(h))
-		return
-	}
-	a.Closes = true
-	x.answers(&a)
-	head := x.pages.Append(nil, &a, x.from.Scope)
-	x.rec.Sent(len(head))
+	x.Answer.Closes = true
+	head := x.AppendAnswer(nil)
+	x.Rec.Sent(len(head))
 	c.client.finished() // the line of a stream is about its beginning
 	s := x.s
 	x.takeOver(func(net.Conn) { c.run(head) }, func() { s.apart.drop(c) })

@@ -20,7 +20,7 @@ import (
 
 // withEvents offers streams, which may tell a place as often as it changes.
 func withEvents(c *Config) {
-	c.Gate.Name, c.Push = defaultRoom, push.Config{Max: 100, Within: 3, Pace: push.Beat}
+	c.Gate.Name, c.Push = "default", push.Config{Max: 100, Within: 3, Pace: push.Beat}
 }
 
 // eventStand serves in one of the ways.

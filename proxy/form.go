@@ -12,16 +12,17 @@ import (
 // sendAgain answers a form from another site, after reading its body. The body is at most
 // 64 KiB long.
 func (x *exchange) sendAgain() {
-	body, err := x.readForm(x.head.Length)
+	body, err := x.readForm(x.Head.Length)
 	if err != nil {
 		status := 400
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			status = 408
 		}
-		x.s.refuse(x.ctx, &http1.Refusal{Status: status, Reason: "body"})
+		x.refuse(&http1.Refusal{Status: status, Reason: "body"})
 		return
 	}
-	x.send(x.pages.FormAgain(&x.head, body, x.config.Gate.CookieName))
+	x.Form(body)
+	x.send()
 }
 
 // readForm reads a body of that length. The client has the stall time for each part of it.
@@ -29,7 +30,7 @@ func (x *exchange) readForm(length int64) ([]byte, error) {
 	if length == 0 {
 		return nil, nil
 	}
-	client, stream := x.client(), x.ctx.RequestBodyStream()
+	client, stream := x.c, x.ctx.RequestBodyStream()
 	body := make([]byte, length)
 	client.received.Restart()
 	for n := 0; n < len(body); {

@@ -5,14 +5,13 @@ import (
 	"io"
 	"net"
 	"os"
-	"strconv"
 	"sync"
 	"time"
 
 	"github.com/openwaitingroom/owr/proxy/gate"
 	"github.com/openwaitingroom/owr/proxy/http1"
+	"github.com/openwaitingroom/owr/proxy/internal/conns"
 	"github.com/openwaitingroom/owr/proxy/origin"
-	"github.com/openwaitingroom/owr/proxy/via"
 )
 
 // smallBody is the size in bytes of the largest body that is copied instead of streamed. It is
@@ -22,7 +21,7 @@ const smallBody = 16 << 10
 
 // forward sends a request to the origin, and the response to the client.
 func (x *exchange) forward(p gate.Presence) {
-	h := &x.head
+	h := &x.Head
 	if len(h.Upgrade) > 0 {
 		if isWebSocket(h) {
 			x.upgrade(p)
@@ -32,11 +31,11 @@ func (x *exchange) forward(p gate.Presence) {
 	}
 	out := buffers.get()
 	defer buffers.put(out)
-	out.data = x.appendRequest(out.data, h, &x.from, &x.verdict, &x.client().siteName)
+	out.data = x.AppendRequest(out.data, &x.c.siteName)
 
 	r := responses.Get().(*http1.Response)
 	defer responses.Put(r)
-	c, up, size, err := x.client().roundTrip(x.ctx.RequestBodyStream(), h, &x.from, out.data, r, p)
+	c, up, size, err := x.c.roundTrip(x.ctx.RequestBodyStream(), out.data, r, p)
 	if err != nil {
 		x.failed(err, up)
 		p.End()
@@ -50,12 +49,13 @@ var responses = sync.Pool{New: func() any { return new(http1.Response) }}
 // roundTrip sends the head to the origin, starts the upload of the body if there is one, and reads
 // the head of the response.
 //
-// It tries a second time only when that cannot do anything twice: see origin.MayRepeat.
+// It tries a second time only when that cannot do anything twice: see Request.MayRepeat.
 //
 // A WebSocket handshake gets a new connection, unless the client is pinned to one. body may be
 // nil if there is none.
-func (c *clientConn) roundTrip(body io.Reader, h *http1.Head, from *via.Sender, out []byte, r *http1.Response, p gate.Presence) (conn *origin.Conn, up *upload, size int, err error) {
-	w, who, site, rec := c.waitFor(p), origin.Visitor{Client: from.Client, Token: p.Token}, c.way.origin, c.way.rec
+func (c *clientConn) roundTrip(body io.Reader, out []byte, r *http1.Response, p gate.Presence) (conn *origin.Conn, up *upload, size int, err error) {
+	h := &c.x.Head
+	w, who, site, rec := c.waitFor(p), origin.Visitor{Client: c.x.From().Client, Token: p.Token}, c.x.Room.Origin, c.x.Rec
 	site.Pins(&c.login, h, who, c.s.proxies.Trusts(c.peer))
 	rec.Asked = time.Now()
 	for attempt := 0; ; attempt++ {
@@ -89,9 +89,9 @@ func (c *clientConn) roundTrip(body io.Reader, h *http1.Head, from *via.Sender, 
 			}
 		}
 		nothing := r.Status == 0 && conn.Reader.Buffered() == 0 && !errors.Is(err, os.ErrDeadlineExceeded) && !errors.Is(err, origin.ErrClientGone)
-		again := attempt == 0 && nothing && !h.HasBody() && origin.MayRepeat(h.Method, conn.Reused)
+		again := nothing && c.x.MayRepeat(conn.Reused)
 		site.Discard(conn)
-		if rec.Again = again; !again {
+		if rec.Again = rec.Again || again; !again {
 			return nil, up, 0, err
 		}
 	}
@@ -101,10 +101,10 @@ func (c *clientConn) roundTrip(body io.Reader, h *http1.Head, from *via.Sender, 
 func (x *exchange) failed(err error, up *upload) {
 	if errors.Is(err, origin.ErrClientGone) {
 		x.ctx.SetConnectionClose()
-		_ = x.client().abort()
+		_ = x.c.abort()
 		return
 	}
-	unread := x.head.HasBody() && (up == nil || !up.complete)
+	unread := x.Head.HasBody() && (up == nil || !up.complete)
 	if up != nil && up.clientErr != nil {
 		status := 400
 		switch {
@@ -113,12 +113,10 @@ func (x *exchange) failed(err error, up *upload) {
 		case errors.Is(err, os.ErrDeadlineExceeded):
 			status = 408
 		}
-		x.s.refuse(x.ctx, &http1.Refusal{Status: status, Reason: "body"})
+		x.refuse(&http1.Refusal{Status: status, Reason: "body"})
 		return
 	}
-	fault := origin.AsError(err, origin.FaultClosed)
-	x.erred(fault)
-	x.sendSiteError(fault.Status(), unread)
+	x.sendSiteError(origin.AsError(err, origin.FaultClosed), unread)
 }
 
 // A relayed is a response on its way to the client.
@@ -137,25 +135,24 @@ func (x *exchange) relay(r relayed) {
 	b := buffers.get()
 	defer buffers.put(b)
 	length := h.Length
-	toEnd := length < 0 && x.head.Http10
-	b.data = x.appendHead(b.data, h, toEnd)
+	toEnd := length < 0 && x.Head.Http10
+	b.data = x.AppendResponse(b.data, h, false)
 	_, _ = c.Reader.Discard(r.size)
 
-	client := x.client()
+	client := x.c
 	if toEnd {
-		client.waiting.answers(inBody, time.Now())
+		client.waiting.answers(conns.InBody, time.Now())
 		x.relayToEnd(r, append([]byte(nil), b.data...))
 		return
 	}
 	if err := setHead(x.ctx, b.data); err != nil {
 		// fasthttp rejects a head that we accept. The origin's answer is lost, and its connection
 		// too.
-		x.erred(&origin.Error{Fault: origin.FaultAnswer, Err: err})
 		if r.up != nil {
 			r.up.end()
 		}
-		x.origin.Discard(r.conn)
-		x.sendSiteError(502, early)
+		x.Room.Origin.Discard(r.conn)
+		x.sendSiteError(&origin.Error{Fault: origin.FaultAnswer, Err: err}, early)
 		r.End()
 		return
 	}
@@ -171,7 +168,7 @@ func (x *exchange) relay(r relayed) {
 		body.body.Ended = true
 		body.finish()
 	default:
-		client.waiting.answers(stageOf(length), time.Now())
+		client.waiting.answers(conns.StageOf(length), time.Now())
 		body.streams()
 		x.ctx.Response.ImmediateHeaderFlush = true
 		x.ctx.Response.SetBodyStream(body, int(max(length, -1)))
@@ -182,74 +179,15 @@ func (x *exchange) relay(r relayed) {
 		x.ctx.SetConnectionClose()
 		client.lingers()
 	}
-	if x.s.draining.Load() {
+	if x.s.dispatcher.Draining.Load() {
 		x.ctx.SetConnectionClose()
 	}
-}
-
-// appendHead appends the response head for the client. If toEnd, the body ends with the
-// connection, and the head has neither a length nor a coding.
-func (x *exchange) appendHead(dst []byte, h *http1.Response, toEnd bool) []byte {
-	dst = h.AppendStatus(dst)
-	gains := x.gate.Jar.GainOf(&x.verdict, &x.head, &x.from)
-	dst = x.onResponse(dst, h, &gains)
-	switch {
-	case toEnd:
-		dst = append(dst, "Connection: close\r\n"...)
-	case h.Length > 0:
-		dst = appendLength(dst, h.Length)
-	case h.Length < 0:
-		dst = append(dst, "Transfer-Encoding: chunked\r\n"...)
-	case h.Told >= 0:
-		dst = appendLength(dst, h.Told)
-	}
-	return append(dst, "\r\n"...)
-}
-
-// onResponse appends the header lines of the origin's answer that go to the visitor, and after them
-// the visitor's cookie where one is due. It is the one place that every answer of the origin
-// passes, whichever driver brought it.
-func (w *way) onResponse(dst []byte, r *http1.Response, g *gate.Gain) []byte {
-	w.rec.Answers(r.Status, w.rule != nil)
-	if said := w.gate.Site.Heed(r, g); said != nil {
-		w.obey(said)
-	}
-	w.origin.Answered()
-	who := w.gate.Jar.Due(g, r.Clears)
-	dst = w.rec.ID.AppendLine(origin.AppendResponseFields(dst, r, w.config.Gate.CookieName, who != nil))
-	if who != nil {
-		dst, _ = w.gate.Jar.AppendLine(dst, who, g.Scope)
-	}
-	return dst
-}
-
-// appendFastHead appends the response head for the client.
-func (w *way) appendFastHead(dst []byte, r *http1.Response, last bool, gains *gate.Gain) []byte {
-	dst = w.onResponse(r.AppendStatus(dst), r, gains)
-	switch {
-	case r.Length < 0:
-		dst = append(dst, "Transfer-Encoding: chunked\r\n"...)
-	case r.Status == 304 && r.Told >= 0:
-		dst = appendLength(dst, r.Told)
-	case r.Status != 204 && r.Status != 304:
-		dst = appendLength(dst, r.Length)
-	}
-	if last {
-		dst = append(dst, "Connection: close\r\n"...)
-	}
-	return append(dst, "\r\n"...)
-}
-
-func appendLength(dst []byte, n int64) []byte {
-	dst = append(dst, "Content-Length: "...)
-	dst = strconv.AppendInt(dst, n, 10)
-	return append(dst, "\r\n"...)
 }
 
 // relayToEnd sends a body of unknown length to an HTTP/1.0 client, which does not know chunks. It
 // sends the bytes as they arrive, and then closes the connection.
 func (x *exchange) relayToEnd(r relayed, head []byte) {
-	client := x.client()
+	client := x.c
 	body := newBody(client, r)
 	body.streams()
 	x.takeOver(func(net.Conn) {

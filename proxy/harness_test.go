@@ -25,6 +25,7 @@ import (
 	"github.com/openwaitingroom/owr/internal/certs/certstest"
 	"github.com/openwaitingroom/owr/internal/metric"
 	"github.com/openwaitingroom/owr/proxy/gate"
+	"github.com/openwaitingroom/owr/proxy/internal/dispatch"
 	"github.com/openwaitingroom/owr/proxy/origin"
 	"github.com/openwaitingroom/owr/proxy/page"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
@@ -471,3 +472,6 @@ func tcpAddr(t testing.TB, text string) net.Addr {
 	}
 	return a
 }
+
+// first returns the default room.
+func (s *Server) first() *dispatch.Room { return s.dispatcher.Rooms()[0] }

@@ -21,7 +21,7 @@ const (
 var ways = map[string]struct {
 	change func(*Config)
 	aside  []string
-}{"loops": {nil, nil}, "goroutines": {withoutLoops, nil}, "fasthttp": {nil, []string{"Content-Length: 0"}}}
+}{"loops": {nil, nil}, "goroutines": {withoutLoops, nil}, "fasthttp": {nil, []string{"Expect: nothing"}}}
 
 // behindProxies serves behind trusted proxies, in one of the ways.
 func behindProxies(t *testing.T, room *roomtest.Room, driver string, change func(*Config)) (*stand, func(method, target string, lines ...string) reply) {

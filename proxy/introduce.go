@@ -5,7 +5,6 @@ import (
 	"net"
 	"time"
 
-	"github.com/openwaitingroom/owr/proxy/gate"
 	"github.com/openwaitingroom/owr/proxy/via"
 )
 
@@ -27,7 +26,7 @@ func (s *Server) introduce(c *clientConn) {
 		return // a shutdown has closed it
 	}
 	if err != nil {
-		s.metrics.refused.Inc()
+		s.dispatcher.CountRefusal()
 		s.log.Debug("a trusted proxy has sent no PROXY protocol header", "peer", c.peer, "err", err)
 		if errors.Is(err, via.ErrHeader) && c.paced == nil {
 			_, _ = c.Write(noProxyHeader)
@@ -36,24 +35,26 @@ func (s *Server) introduce(c *clientConn) {
 		_ = c.Close()
 		return
 	}
-	if !who.Itself && !s.conns.rename(c, who.From, s.countsConns(who.From)) {
-		s.countLimit(gate.LimitAddress)
+	var refusal []byte
+	if !who.Itself {
+		refusal = s.conns.rename(c, who.From)
+	}
+	if refusal != nil {
 		if c.paced == nil {
-			_, _ = c.Write(unwelcome(gate.LimitAddress))
+			_, _ = c.Write(refusal)
 		}
 		_ = c.Close()
 		return
 	}
 	_ = conn.SetReadDeadline(time.Time{})
 	c.state.CompareAndSwap(connActive, connIdle)
-	if s.draining.Load() {
+	if s.dispatcher.Draining.Load() {
 		c.closeIfIdle()
 		return
 	}
-	switch {
-	case c.paced != nil:
+	if c.paced != nil {
 		s.serveSecure(c)
-	case !s.loops.take(c, s.cfg.HeaderTimeout):
+	} else {
 		s.serveClient(c)
 	}
 }

@@ -238,8 +238,7 @@ func TestTheProxyHeaderIsWhatCounts(t *testing.T) {
 		_ = w.Close()
 	}
 	eventually(t, "nobody is counted any more", func() bool {
-		s.conns.mu.Lock()
-		defer s.conns.mu.Unlock()
-		return len(s.conns.of) == 0
+		_, addresses := s.count.Open()
+		return addresses == 0
 	})
 }

@@ -14,7 +14,7 @@ func TestLookAlikesNameNobody(t *testing.T) {
 	for mode, way := range map[string]struct {
 		change func(*Config)
 		aside  []string // a line that only fasthttp takes
-	}{"loops": {nil, nil}, "goroutines": {withoutLoops, nil}, "fasthttp": {nil, []string{"Content-Length: 0"}}} {
+	}{"loops": {nil, nil}, "goroutines": {withoutLoops, nil}, "fasthttp": {nil, []string{"Expect: nothing"}}} {
 		room := roomtest.New(t, 1)
 		origin := newSite(t, nil)
 		s := serve(t, room, origin.URL, way.change)

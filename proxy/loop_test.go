@@ -5,13 +5,13 @@ package proxy
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"fmt"
 	"io"
 	"log/slog"
 	"net"
 	"net/http"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -47,10 +47,19 @@ func (w *looped) get(target string) *wire {
 // mustBeInLoop waits until no goroutine has a connection.
 func (w *looped) mustBeInLoop() {
 	w.t.Helper()
-	plainOnly(w.t)
 	eventually(w.t, "a loop has the connection", func() bool {
 		return len(w.s.conns.list()) == 0 && w.s.metric("owr_connections") > 0
 	})
+}
+
+// reset ends the connection with a TCP reset.
+func (w *looped) reset() {
+	conn := w.Conn
+	if secured, ok := conn.(*tls.Conn); ok {
+		conn = secured.NetConn()
+	}
+	_ = conn.(*net.TCPConn).SetLinger(0)
+	_ = conn.Close()
 }
 
 func oneLoop(c *Config) { c.Loops = 1 }
@@ -327,9 +336,8 @@ func TestLoopEndsItsClients(t *testing.T) {
 	gone.get("/wait")
 	half := inLoop(t, room, s)
 	half.get("/wait")
-	_ = half.Conn.(*net.TCPConn).CloseWrite()
-	_ = gone.Conn.(*net.TCPConn).SetLinger(0)
-	_ = gone.Close()
+	half.closeWrite()
+	gone.reset()
 	eventually(t, "the client that is gone is forgotten", func() bool { return s.metric("owr_connections") == 1 })
 	close(gate)
 	if r := half.mustAnswer("GET"); r.StatusCode != 200 || !half.ended() {
@@ -364,24 +372,13 @@ func TestLoopDrains(t *testing.T) {
 	}
 }
 
-// A loop that does not come round is noticed.
 func TestTurns(t *testing.T) {
+	t.Parallel()
 	room := roomtest.New(t, 10)
-	s := serve(t, room, newSite(t, func(http.ResponseWriter, *http.Request) {}).URL, oneLoop)
+	s := serve(t, room, newSite(t, nil).URL, oneLoop)
 	inLoop(t, room, s)
 	if err := s.Turns(t.Context()); err != nil {
 		t.Errorf("an idle server: %v", err)
-	}
-	free := make(chan struct{})
-	s.loops.all[0].post(func() { <-free })
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
-	defer cancel()
-	if err := s.Turns(ctx); err == nil || !strings.Contains(err.Error(), "0 of 1 event loops") {
-		t.Errorf("a loop that is stuck: %v", err)
-	}
-	close(free)
-	if err := s.Turns(t.Context()); err != nil {
-		t.Errorf("a loop that is free again: %v", err)
 	}
 }
 
@@ -423,7 +420,6 @@ func (h brokenLog) Handle(ctx context.Context, r slog.Record) error {
 // So it does in the goroutine that makes a connection to the origin, whether that has been made by
 // then or not.
 func TestLoopSurvivesADefectInADial(t *testing.T) {
-	plainOnly(t)
 	for text, status := range map[string]int{"origin is unreachable": 502, "origin is back": 200} {
 		room := roomtest.New(t, 10)
 		address := freeport.Address(t)
@@ -529,8 +525,7 @@ func TestLoopForgetsWhoDoesNotWait(t *testing.T) {
 	(<-room.then)() // it comes too late
 	w.get("/wr_check")
 	late := <-room.then
-	_ = w.Conn.(*net.TCPConn).SetLinger(0)
-	_ = w.Close()
+	w.reset()
 	eventually(t, "the client is forgotten", func() bool { return s.metric("owr_connections") == 0 })
 	late()
 	if got := s.metric("owr_requests_in_flight"); got != 0 {
@@ -547,40 +542,6 @@ type slowRoom struct {
 func (r *slowRoom) SubmitFunc(_ time.Time, c queue.Command, then func(queue.Decision, error)) error {
 	r.then <- func() { then(queue.Decision{State: queue.Active, Index: 101}, nil) }
 	return nil
-}
-
-// Everything that is posted is called, in order, however it comes.
-func TestLoopHeedsEverything(t *testing.T) {
-	plainOnly(t)
-	s := serve(t, roomtest.New(t, 1), newSite(t, nil).URL, oneLoop)
-	eventually(t, "the loop runs", func() bool {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		return len(s.loops.all) == 1
-	})
-	l := s.loops.all[0]
-	const writers, each = 4, 5000
-	var called atomic.Int32
-	var wg sync.WaitGroup
-	for range writers {
-		wg.Go(func() {
-			last := -1
-			for i := range each {
-				l.post(func() {
-					if i != last+1 {
-						t.Errorf("%d is called after %d", i, last)
-					}
-					last = i
-					called.Add(1)
-				})
-				if i%997 == 0 {
-					<-time.After(time.Millisecond) // waves: the loop has caught up, or not
-				}
-			}
-		})
-	}
-	wg.Wait()
-	eventually(t, "all are called", func() bool { return called.Load() == writers*each })
 }
 
 // tokenOf is the token in a cookie pair.

@@ -10,7 +10,7 @@ import (
 )
 
 // goroutines has every connection of these tests served as where there are no loops: for an origin
-// with TLS, or on another system than Linux. `make test-drivers` runs that way.
+// on another system than Linux. `make test-drivers` runs that way.
 var goroutines = flag.Bool("goroutines", false, "connections are served by goroutines and not by event loops")
 
 // secure has these tests speak TLS to the proxy. `make secure` runs that way.

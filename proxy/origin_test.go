@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/openwaitingroom/owr/proxy/access"
-	"github.com/openwaitingroom/owr/proxy/gate"
 	"github.com/openwaitingroom/owr/proxy/http1"
+	"github.com/openwaitingroom/owr/proxy/internal/dispatch"
 	"github.com/openwaitingroom/owr/proxy/origin"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 )
@@ -288,7 +288,8 @@ func passedOn(t *testing.T, r *http1.Response, method []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	out := (&way{room: s.first(), rec: new(access.Record)}).appendFastHead(nil, r, false, &gate.Gain{})
+	asked := dispatch.Request{Head: http1.Head{Method: method}, Room: s.first(), Rec: new(access.Record)}
+	out := asked.AppendResponse(nil, r, false)
 	got, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(out)), &http.Request{Method: string(method)})
 	if err != nil {
 		t.Fatalf("net/http refuses %q: %v", out, err)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/openwaitingroom/owr/proxy/gate"
+	"github.com/openwaitingroom/owr/proxy/internal/dispatch"
 	"github.com/openwaitingroom/owr/proxy/origin"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 	"github.com/openwaitingroom/owr/queue"
@@ -110,7 +111,7 @@ func TestRequestsKeepTheirRoom(t *testing.T) {
 	}
 }
 
-func (h *house) plan1() *room { return h.Server.plan.Load().rooms[1] }
+func (h *house) plan1() *dispatch.Room { return h.dispatcher.Rooms()[1] }
 
 // A tunnel outlives the room that it belongs to, and so does its visitor's slot.
 func TestTunnelsOutliveTheirRoom(t *testing.T) {
@@ -133,7 +134,7 @@ func TestPartsThatDoNotChangeStay(t *testing.T) {
 	h := newHouse(t, nil)
 	parts := func() [3]any {
 		r := h.plan1()
-		return [3]any{r.gate, r.pages, r.origin}
+		return [3]any{r.Gate, r.Pages, r.Origin}
 	}
 	for _, c := range []struct {
 		name   string
@@ -211,7 +212,7 @@ func TestCountersNeverFall(t *testing.T) {
 		h.apply(h.rules, h.plan.Rooms...)
 		h.ask("GET", "/")
 		h.ask("GET", "/", "Sec-Purpose: prefetch")
-		h.Server.plan.Load().rooms[0].gate.CountLimit(gate.LimitBypass)
+		h.dispatcher.Rooms()[0].Gate.CountLimit(gate.LimitBypass)
 		for _, c := range []struct {
 			name   string
 			labels []string
@@ -234,7 +235,7 @@ func TestCountersNeverFall(t *testing.T) {
 // A plan that cannot be used changes nothing.
 func TestPlansThatCannotBe(t *testing.T) {
 	h := newHouse(t, nil)
-	before := h.Server.plan.Load()
+	before := h.first()
 	for name, change := range map[string]func(p *Plan){
 		"at least the default room": func(p *Plan) { p.Rooms = nil },
 		"knows 3 rooms":             func(p *Plan) { p.Rooms = p.Rooms[:2] },
@@ -249,7 +250,7 @@ func TestPlansThatCannotBe(t *testing.T) {
 		if err := h.Apply(p); err == nil || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s: got %v", name, err)
 		}
-		if h.Server.plan.Load() != before {
+		if h.first() != before {
 			t.Errorf("%s: there is another plan", name)
 		}
 	}

@@ -286,7 +286,7 @@ func TestSiteErrors(t *testing.T) {
 			}
 		}
 		// A form is not sent again by anybody but its visitor.
-		a := s.first().pages.SiteError(s.first().pages.AskerOf(personHead(t), nil), 502, &gate.Verdict{}, false)
+		a := s.first().Pages.SiteError(s.first().Pages.AskerOf(personHead(t), nil), 502, &gate.Verdict{}, false)
 		if text := string(a.Body); strings.Contains(text, "<script") || strings.Contains(text, "refresh") || !strings.Contains(text, "not known whether what you sent has arrived") || a.RetryAfter == 0 {
 			t.Errorf("%s: a form: %s", driver, text)
 		}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/openwaitingroom/owr/proxy/gate"
 	"github.com/openwaitingroom/owr/proxy/http1"
+	"github.com/openwaitingroom/owr/proxy/internal/loop"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 	"github.com/openwaitingroom/owr/proxy/via"
 )
@@ -70,20 +71,20 @@ func FuzzRequest(f *testing.F) {
 	from := &via.Sender{Peer: netip.MustParseAddr("192.0.2.1"), Client: netip.MustParseAddr("192.0.2.1")}
 	f.Fuzz(func(t *testing.T, data []byte, piece uint16) {
 		script := &scripted{data: data, piece: int(piece)}
-		c := &clientConn{Conn: script, s: s}
+		c := newClientConn(s, script, from.Peer)
 		br := bufio.NewReaderSize(c, 16<<10)
 		for range 4 {
 			begun := len(data) - len(script.data) - len(c.unread)
 			var req fasthttp.Request
 			req.Header.DisableNormalizing()
 			err := req.Header.Read(br)
-			if c.x == nil || c.framer.Refusal != nil {
+			if c.x.Rec == nil || c.framer.Refusal != nil {
 				return
 			}
-			h := &c.x.head
+			h := &c.x.Head
 			if err != nil {
-				if fastParse(c.framer.Head, new(http1.Head)) {
-					t.Errorf("the fast path takes what fasthttp refuses (%v): %q", err, c.framer.Head)
+				if loop.Parse(c.framer.Head, new(http1.Head)) {
+					t.Errorf("a loop takes what fasthttp refuses (%v): %q", err, c.framer.Head)
 				}
 				return
 			}
@@ -110,7 +111,7 @@ func FuzzRequest(f *testing.F) {
 			agreesWithNetHTTP(t, "as it came", bytes.TrimLeft(data[begun:ended], "\r\n"), h, body)
 			agreesWithNetHTTP(t, "as it goes", forwarded(s, h, from, body), h, body)
 			c.framer.Next()
-			c.x = nil
+			c.finished()
 		}
 	})
 }
@@ -124,14 +125,14 @@ func agreesWithFasthttp(t *testing.T, h *http1.Head, req *fasthttp.Request) {
 	if n := req.Header.ContentLength(); int64(max(n, 0)) != max(h.Length, 0) || (n == -1) != (h.Length < 0) {
 		t.Errorf("fasthttp reads a length of %d, the proxy one of %d", n, h.Length)
 	}
-	if h.Names(closeName) && !req.Header.ConnectionClose() || req.Header.IsHTTP11() == h.Http10 {
+	if h.Names([]byte("close")) && !req.Header.ConnectionClose() || req.Header.IsHTTP11() == h.Http10 {
 		t.Errorf("fasthttp keeps a connection that is to be closed, or reads another version")
 	}
 }
 
 // forwarded is a request as it goes to the origin.
 func forwarded(s *Server, h *http1.Head, from *via.Sender, body []byte) []byte {
-	out := s.first().origin.AppendRequest(nil, h, from)
+	out := s.first().Origin.AppendRequest(nil, h, from)
 	if h.Length >= 0 {
 		return append(out, body...)
 	}
@@ -218,7 +219,7 @@ func FuzzForwarding(f *testing.F) {
 		}
 		s := servers[trusted]
 		from := s.proxies.SenderOf(peer, h.Fields)
-		r, err := http.ReadRequest(bufio.NewReader(bytes.NewReader(s.first().origin.AppendRequest(nil, &h, &from))))
+		r, err := http.ReadRequest(bufio.NewReader(bytes.NewReader(s.first().Origin.AppendRequest(nil, &h, &from))))
 		if err != nil {
 			t.Fatalf("net/http refuses the head: %v", err)
 		}

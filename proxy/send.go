@@ -9,61 +9,50 @@ import (
 
 	"github.com/openwaitingroom/owr/proxy/http1"
 	"github.com/openwaitingroom/owr/proxy/origin"
-	"github.com/openwaitingroom/owr/proxy/page"
-	"github.com/openwaitingroom/owr/proxy/via"
 )
 
-// noRoom sends the answers to requests whose room is not known, such as malformed ones.
-var noRoom page.Set
-
-// send makes a the response to ctx. It leaves the body of the request, if any, to the server, which
+// send makes x.Answer the response. It leaves the body of the request, if any, to the server, which
 // reads a little of it or closes the connection.
-func (s *Server) send(ctx *fasthttp.RequestCtx, a page.Answer) {
+func (x *exchange) send() {
 	b := buffers.get()
 	defer buffers.put(b)
-	pages, scope := &noRoom, via.Scope{}
-	if x := exchangeOf(ctx); x != nil && x.way != nil {
-		pages, scope = x.pages, x.from.Scope
-	}
-	clientOf(ctx).way.answers(&a)
-	b.data = append(pages.AppendHead(b.data, &a, scope), "\r\n"...)
-	if err := setHead(ctx, b.data); err != nil {
+	closes := x.Answer.Closes
+	b.data = x.AppendAnswer(b.data)
+	x.respond(b.data, x.Answer.Body, closes)
+}
+
+// sendFile answers a request for a file.
+func (x *exchange) sendFile() {
+	b := buffers.get()
+	defer buffers.put(b)
+	head, body := x.AppendFile(b.data)
+	x.respond(head, body, false)
+}
+
+func (x *exchange) respond(head, body []byte, closes bool) {
+	if err := setHead(x.ctx, head); err != nil {
 		panic("owr: own answer: " + err.Error())
 	}
-	ctx.Response.SetBodyRaw(a.Body)
-	if a.Closes || s.draining.Load() {
-		ctx.SetConnectionClose()
+	x.ctx.Response.SetBodyRaw(body)
+	if closes || x.s.dispatcher.Draining.Load() {
+		x.ctx.SetConnectionClose()
 	}
-	if ctx.Request.IsBodyStream() || a.Closes {
-		clientOf(ctx).lingers()
+	if closes || x.ctx.Request.IsBodyStream() {
+		x.c.lingers()
 	}
 }
 
-func (x *exchange) send(a page.Answer) { x.s.send(x.ctx, a) }
-
-// sendText answers with one line of plain text.
-func (x *exchange) sendText(status int, text string, retryAfter int) {
-	x.send(page.Answer{Status: status, Kind: page.TypeText, Body: []byte(text + "\n"), RetryAfter: retryAfter})
-}
-
-// refuse answers a request that is malformed or too large, and closes the connection: the start of
-// the next request cannot be found.
-func (s *Server) refuse(ctx *fasthttp.RequestCtx, r *http1.Refusal) {
-	s.metrics.refused.Inc()
-	if c := clientOf(ctx); c.way.rec != nil && c.x != nil {
-		from := s.proxies.SenderOf(c.peer, c.x.head.Fields)
-		c.way.rec.Refused(&c.x.head, &from, r.Reason)
-	}
-	s.send(ctx, page.Refusal(r.Status))
+// refuse answers a request that is malformed or too large, and closes the connection.
+func (x *exchange) refuse(why *http1.Refusal) {
+	x.s.dispatcher.Refuse(&x.Request, x.c.peer, why)
+	x.send()
 }
 
 // sendSiteError answers a request that the origin did not answer.
-func (x *exchange) sendSiteError(status int, closes bool) {
-	var target []byte
-	if origin.Repeatable(x.head.Method) {
-		target = x.head.Target
-	}
-	x.send(x.pages.SiteError(x.pages.AskerOf(&x.head, target), status, &x.verdict, closes))
+func (x *exchange) sendSiteError(fault *origin.Error, closes bool) {
+	x.Failed(fault)
+	x.Answer.Closes = closes
+	x.send()
 }
 
 // A buffer holds a head while it is built.

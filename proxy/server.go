@@ -3,7 +3,10 @@
 // in the queue.
 //
 // The decision reads this node's replica of the queue. It waits for the cluster only when the
-// visitor's state has to change (gate.go). Everything that is forwarded is streamed.
+// visitor's state has to change (package gate). Everything that is forwarded is streamed.
+//
+// Package dispatch decides, and two drivers move the bytes. This package holds the one built on
+// fasthttp, which serves every request. Package loop serves the common ones faster.
 package proxy
 
 import (
@@ -13,18 +16,18 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/netip"
 	"runtime/debug"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/valyala/fasthttp"
 
 	"github.com/openwaitingroom/owr/internal/flow"
-	"github.com/openwaitingroom/owr/proxy/access"
 	"github.com/openwaitingroom/owr/proxy/crawler"
 	"github.com/openwaitingroom/owr/proxy/gate"
+	"github.com/openwaitingroom/owr/proxy/internal/conns"
+	"github.com/openwaitingroom/owr/proxy/internal/dispatch"
+	"github.com/openwaitingroom/owr/proxy/internal/loop"
 	"github.com/openwaitingroom/owr/proxy/origin"
 	"github.com/openwaitingroom/owr/proxy/page"
 	"github.com/openwaitingroom/owr/proxy/push"
@@ -33,29 +36,24 @@ import (
 
 // A Server is one public listener, or several listeners with the same settings.
 type Server struct {
-	cfg      Config // without Gate, Page and Origin, which the plan has
-	log      *slog.Logger
-	metrics  *metrics
-	proxies  *via.Proxies // for connections; requests ask those of the plan
-	plan     atomic.Pointer[plan]
-	pools    pools
-	crawlers *crawler.Register
-	tallies  tallies
-	origins  origin.Traffic // of goroutines
-	lines    access.Lines   // take those of goroutines; nil: no access log
-	http     *fasthttp.Server
-	tls      *tls.Config // nil: plain HTTP
-	turns    *flow.Turns // limits how many TLS handshakes compute at once
+	cfg        Config // without Gate, Page and Origin, which the plan has
+	log        *slog.Logger
+	metrics    *metrics
+	proxies    *via.Proxies // for connections; requests ask those of the plan
+	dispatcher *dispatch.Dispatcher
+	pools      pools
+	crawlers   *crawler.Register
+	http       *fasthttp.Server
+	tls        *tls.Config // nil: plain HTTP
+	turns      *flow.Turns // limits how many TLS handshakes compute at once
 
-	base     context.Context // canceled when a shutdown runs out of time
-	cancel   context.CancelFunc
-	draining atomic.Bool // each new answer closes its connection
-	notReady atomic.Bool // GET /wr_ready answers 503 "draining"
+	base   context.Context // canceled when a shutdown runs out of time
+	cancel context.CancelFunc
 
 	conns     clientConns
 	work      sync.WaitGroup // accept loops, connections, tunnels, background goroutines
-	loops     loops
-	push      *push.Hub
+	count     conns.Count    // of both drivers
+	loops     loop.Group
 	apart     apartStreams
 	starter   sync.Once  // starts the background goroutines and the event loops
 	mu        sync.Mutex // also held while the plan changes
@@ -70,7 +68,7 @@ func New(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("proxy: %w", err)
 	}
-	only := RoomConfig{Name: defaultRoom, Gate: cfg.Gate, Page: cfg.Page, Origin: cfg.Origin}
+	only := dispatch.RoomConfig{Name: dispatch.DefaultRoom, Gate: cfg.Gate, Page: cfg.Page, Origin: cfg.Origin}
 	cfg.Gate, cfg.Page, cfg.Origin = gate.Config{}, page.Config{}, origin.Config{}
 	s := &Server{
 		cfg: cfg, log: cfg.Logger, proxies: via.NewProxies(cfg.TrustedProxies, cfg.TLS != nil, ""),
@@ -80,26 +78,30 @@ func New(cfg Config) (*Server, error) {
 	if s.metrics, err = newMetrics(&cfg); err != nil {
 		return nil, fmt.Errorf("proxy: register metrics: %w", err)
 	}
-	if s.push, err = push.New(cfg.Push, time.Now(), cfg.Registerer); err != nil {
+	hub, err := push.New(cfg.Push, time.Now(), cfg.Registerer)
+	if err != nil {
 		return nil, fmt.Errorf("proxy: %w", err)
 	}
-	if cfg.Access != nil {
-		s.lines = cfg.Access.Lines
-	}
-	s.apart.s, s.apart.all = s, s.push.Streams(true)
-	s.loops.s = s
-	s.tallies = tallies{s: s, all: make([]tally, max(1, cfg.Loops))}
-	if err := cfg.Registerer.Register(&s.tallies); err != nil {
-		return nil, fmt.Errorf("proxy: register metrics: %w", err)
-	}
-	s.plan.Store(&plan{})
-	if err := s.apply(Plan{Rooms: []RoomConfig{only}}); err != nil {
+	s.apart.s, s.apart.all = s, hub.Streams(true)
+	s.dispatcher, err = dispatch.New(dispatch.Config{
+		Log: s.log, Registerer: cfg.Registerer, Access: cfg.Access, Tracer: cfg.Tracer, Assets: cfg.Assets, Push: hub,
+		TrustedProxies: cfg.TrustedProxies, HTTPS: s.tls != nil, Loops: cfg.Loops, MayDial: s.mayDial,
+		Go: func(f func(context.Context)) { s.work.Go(func() { f(s.base) }) },
+	}, only)
+	if err != nil {
 		return nil, fmt.Errorf("proxy: %w", err)
 	}
 	s.base, s.cancel = context.WithCancel(context.Background())
 	s.conns.all = make(map[*clientConn]struct{})
-	s.conns.of = make(map[netip.Addr]int)
-	s.conns.most, s.conns.max = cfg.MaxConnsPerIP, cfg.MaxConns
+	s.count = conns.Count{
+		Max: cfg.MaxConns, PerAddress: cfg.MaxConnsPerIP, Proxies: s.proxies, Limited: s.dispatcher.CountLimit, Gauge: s.metrics.connections,
+	}
+	s.loops.Config = loop.Config{
+		Dispatcher: s.dispatcher, Count: &s.count, Push: hub, Log: s.log, Base: s.base, Work: &s.work,
+		MaxHeader: cfg.MaxHeader, MaxBody: cfg.MaxBody, MinRate: cfg.MinRate,
+		HeaderTimeout: cfg.HeaderTimeout, StallTimeout: cfg.StallTimeout, IdleTimeout: cfg.IdleTimeout,
+		HandOver: s.fromLoop, CloseIdle: s.conns.closeIdle, Panicked: s.panicked,
+	}
 	s.http = s.newHTTP()
 	return s, nil
 }
@@ -156,7 +158,7 @@ func (s *Server) Serve(l net.Listener) error {
 		s.mu.Unlock()
 		_ = l.Close()
 	}()
-	if s.tls == nil && !s.cfg.ProxyProtocol && s.loops.accept(l) {
+	if s.tls == nil && !s.cfg.ProxyProtocol && s.loops.Accept(l) {
 		<-s.closing
 		return nil
 	}
@@ -166,29 +168,9 @@ func (s *Server) Serve(l net.Listener) error {
 // start starts the goroutines that serve all listeners.
 func (s *Server) start() {
 	s.work.Go(func() { s.pools.sweep(s.closing) })
-	s.work.Go(s.watchRooms)
-	s.work.Go(func() { s.first().gate.Watch(s.closing) })
-	if err := s.loops.start(); err != nil {
-		s.log.Warn("connections are served by goroutines alone", "err", err)
-	}
-}
-
-// watchRooms looks after the sites of all rooms, and after those who wait there, once a second.
-func (s *Server) watchRooms() {
-	ticker := time.NewTicker(time.Second)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-			for _, r := range s.plan.Load().rooms {
-				if r.origin.Missed() {
-					s.work.Go(func() { r.origin.Try(s.base) })
-				}
-				r.gate.Survey.Look()
-			}
-		case <-s.closing:
-			return
-		}
+	s.work.Go(func() { s.dispatcher.Watch(s.closing) })
+	if err := s.loops.Start(s.cfg.Loops); err != nil {
+		s.log.Warn("event loops are unavailable", "err", err)
 	}
 }
 
@@ -200,7 +182,7 @@ func (s *Server) accept(l net.Listener) error {
 		case err == nil:
 			wait = 0
 			s.serveConn(conn)
-		case s.draining.Load():
+		case s.dispatcher.Draining.Load():
 			return nil
 		case errors.Is(err, net.ErrClosed):
 			return fmt.Errorf("proxy: accept: %w", err)
@@ -221,17 +203,11 @@ func (s *Server) accept(l net.Listener) error {
 
 func (s *Server) serveConn(conn net.Conn) {
 	c := newClientConn(s, conn, via.PeerAddr(conn.RemoteAddr()))
-	why, ok := s.conns.admit(c.peer, s.countsConns(c.peer))
-	if !ok && why == gate.LimitConns && s.conns.closeIdle() {
-		s.countLimit(gate.LimitIdle)
-		why, ok = s.conns.admit(c.peer, s.countsConns(c.peer))
-	}
-	if !ok {
-		s.countLimit(why)
+	if refusal := s.count.Admit(c.peer, s.closeIdle); refusal != nil {
 		// Over TLS, this answer would cost a handshake, and the limit is there to save that cost.
 		if s.tls == nil {
 			_ = conn.SetWriteDeadline(time.Now().Add(time.Second))
-			_, _ = conn.Write(unwelcome(why))
+			_, _ = conn.Write(refusal)
 		}
 		_ = conn.Close()
 		return
@@ -242,8 +218,7 @@ func (s *Server) serveConn(conn net.Conn) {
 		serve = s.serveSecure
 	}
 	s.conns.own(c)
-	s.metrics.connections.Inc()
-	if s.draining.Load() {
+	if s.dispatcher.Draining.Load() {
 		c.closeIfIdle() // Shutdown may have listed the connections before this one was added
 	}
 	if s.introduces(conn) {
@@ -251,36 +226,6 @@ func (s *Server) serveConn(conn net.Conn) {
 	}
 	s.work.Go(func() { s.protect(c, serve) })
 }
-
-// first returns the default room.
-func (s *Server) first() *room { return s.plan.Load().rooms[0] }
-
-// countLimit counts a connection that a limit has turned away or closed. Connections belong to no
-// room, and the default room counts them.
-func (s *Server) countLimit(why gate.Limit) { s.first().gate.CountLimit(why) }
-
-// countsConns reports whether connections from this address are limited. An address without a limit
-// stands for many clients, or for the health checks of a load balancer (see proxied).
-func (s *Server) countsConns(peer netip.Addr) bool {
-	return s.conns.most > 0 && peer.IsValid() && !s.proxies.Trusts(peer)
-}
-
-// unwelcome returns the answer to a connection over a limit: the limit of its address, or the limit
-// of the node.
-func unwelcome(why gate.Limit) []byte {
-	if why == gate.LimitAddress {
-		return tooManyOfAddress
-	}
-	return tooManyConns
-}
-
-var (
-	tooManyOfAddress = []byte("HTTP/1.1 429 Too Many Requests" + unwelcomeFields)
-	tooManyConns     = []byte("HTTP/1.1 503 Service Unavailable" + unwelcomeFields)
-)
-
-const unwelcomeFields = "\r\nRetry-After: 10\r\nCache-Control: no-store\r\nVary: Cookie\r\nX-Content-Type-Options: nosniff\r\n" +
-	"Content-Length: 0\r\nConnection: close\r\n\r\n"
 
 // protect keeps a panic in serving one connection from ending the process.
 func (s *Server) protect(c *clientConn, serve func(*clientConn)) {
@@ -293,16 +238,23 @@ func (s *Server) protect(c *clientConn, serve func(*clientConn)) {
 	serve(c)
 }
 
-func (s *Server) serveClient(c *clientConn) { s.serveNext(c, s.cfg.HeaderTimeout) }
-
-// serveNext serves a client from now on. wait is how long its next request may take to arrive.
-func (s *Server) serveNext(c *clientConn, wait time.Duration) {
-	switch serveFast(s, c, wait) {
-	case fastClosed:
-		_ = c.Close()
-	case fastOther:
+// serveClient serves a connection that is ready for its first request.
+func (s *Server) serveClient(c *clientConn) {
+	if !c.toLoop(s.cfg.HeaderTimeout) {
 		s.serveHTTP(c)
 	}
+}
+
+// fromLoop serves a connection whose next request is not for an event loop.
+func (s *Server) fromLoop(conn loop.Conn, unread []byte) {
+	c := newClientConn(s, conn.TCP, conn.Peer)
+	if conn.TLS != nil {
+		c.Conn, c.paced, c.tlsVersion = conn.TLS, conn.TLS.NetConn().(*flow.Conn), conn.TLSVersion
+	}
+	c.unread = unread
+	c.state.Store(connActive)
+	s.conns.own(c)
+	s.work.Go(func() { s.protect(c, s.serveHTTP) })
 }
 
 func (s *Server) serveHTTP(c *clientConn) {
@@ -314,12 +266,6 @@ func (s *Server) serveHTTP(c *clientConn) {
 	if err := s.http.ServeConn(c); err != nil {
 		s.log.Debug("connection ended", "err", err)
 	}
-}
-
-func (s *Server) connGone(c *clientConn) {
-	s.conns.remove(c)
-	s.metrics.connections.Dec()
-	c.login.End()
 }
 
 // connState follows the state that fasthttp reports for a connection.
@@ -334,24 +280,27 @@ func (s *Server) connState(conn net.Conn, state fasthttp.ConnState) {
 	case fasthttp.StateIdle:
 		c.finished()
 		c.linger.Store(false)
+		returns := c.framer.Whole() && len(c.unread) == 0 && !c.login.Pinned() && loop.SpeaksTo(&c.x.Head)
 		c.framer.Next()
 		c.state.CompareAndSwap(connActive, connIdle)
-		if s.draining.Load() {
+		if s.dispatcher.Draining.Load() {
 			c.closeIfIdle()
+		} else if returns {
+			c.toLoop(s.cfg.IdleTimeout) // fasthttp's next read then finds the end
 		}
 	}
 }
 
 // Drain makes GET /wr_ready answer 503, so that load balancers stop sending visitors to this node.
 // Requests are served as before.
-func (s *Server) Drain() { s.notReady.Store(true) }
+func (s *Server) Drain() { s.dispatcher.NotReady.Store(true) }
 
 // Shutdown stops accepting connections, lets running requests finish, and closes idle connections.
 // If ctx ends first, Shutdown cuts off all remaining connections, including tunnels, and returns
 // the cause from the context. In both cases no goroutine of the server runs after it returns.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.Drain()
-	s.draining.Store(true)
+	s.dispatcher.Draining.Store(true)
 	s.mu.Lock()
 	if !s.closed {
 		close(s.closing)
@@ -368,7 +317,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 			c.closeIfIdle()
 		}
 	}
-	s.loops.drain()
+	s.loops.Drain()
 
 	done := make(chan struct{})
 	go func() {
@@ -383,7 +332,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 		s.cutOff(done)
 	}
 	s.cancel()
-	s.loops.stop()
+	s.loops.Stop()
 	s.pools.closeAll()
 	s.crawlers.Close()
 	return err
@@ -393,7 +342,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 // number of callers.
 func (s *Server) Turns(ctx context.Context) error {
 	s.mu.Lock() // the loops begin with the first listener
-	wait := s.loops.turns()
+	wait := s.loops.Turns()
 	s.mu.Unlock()
 	return wait(ctx)
 }
@@ -408,7 +357,7 @@ func (s *Server) cutOff(done <-chan struct{}) {
 		for _, c := range s.conns.list() {
 			c.cut()
 		}
-		s.loops.cutOff()
+		s.loops.CutOff()
 		s.pools.closeAll()
 		select {
 		case <-done:
@@ -434,7 +383,7 @@ func (s *Server) panicked(r any) {
 type fasthttpLog struct{ log *slog.Logger }
 
 func (l fasthttpLog) Printf(format string, args ...any) {
-	l.log.Debug("fasthttp has something to say", "text", fmt.Sprintf(format, args...))
+	l.log.Debug("fasthttp", "text", fmt.Sprintf(format, args...))
 }
 
 // mayDial reports whether a pool may make a connection, which the pool already counts. When
@@ -446,16 +395,20 @@ func (s *Server) mayDial(o *origin.Pool) bool {
 		return true
 	}
 	_, open := s.pools.list()
-	missing := int64(s.conns.count()) + open - most
+	clients, _ := s.count.Open()
+	missing := int64(clients) + open - most
 	if missing <= 0 {
 		return true
 	}
-	if !s.conns.closeIdle() {
-		s.loops.makeRoom()
+	if s.closeIdle() {
+		s.dispatcher.CountLimit(gate.LimitIdle)
 	}
 	if missing <= lent {
 		return true
 	}
-	s.countLimit(gate.LimitDescriptors)
+	s.dispatcher.CountLimit(gate.LimitDescriptors)
 	return false
 }
+
+// closeIdle closes one idle connection of either driver, and reports whether it found one.
+func (s *Server) closeIdle() bool { return s.conns.closeIdle() || s.loops.FreeOne() }

@@ -132,7 +132,7 @@ func TestAnswersCloseTheConnectionWhileDraining(t *testing.T) {
 	<-began
 	done := make(chan error, 1)
 	go func() { done <- s.Shutdown(t.Context()) }()
-	eventually(t, "draining", s.draining.Load)
+	eventually(t, "draining", s.dispatcher.Draining.Load)
 	close(gate)
 	if r := w.mustAnswer("GET"); !r.Close {
 		t.Error("the answer does not say Connection: close")

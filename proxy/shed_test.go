@@ -24,7 +24,7 @@ func hurried() func() time.Time {
 // as it ever does. Its clock has to be hurried.
 func (s *stand) overload() {
 	for range 20 {
-		s.first().gate.Took(time.Second)
+		s.first().Gate.Took(time.Second)
 	}
 }
 
@@ -85,4 +85,21 @@ func retryAfterOf(t *testing.T, r reply) int {
 		t.Errorf("Retry-After: %v", err)
 	}
 	return n
+}
+
+// When requests have been parked for long, a share of those who are new is told to come later.
+func TestLobbyShedsNewcomers(t *testing.T) {
+	room := roomtest.New(t, 1)
+	room.Active(t)
+	s := serve(t, room, newSite(t, nil).URL, func(c *Config) { c.Gate.Now, c.Gate.Random = hurried(), func() float64 { return 0 } })
+	for range 20 {
+		s.first().Gate.Crowded(time.Second)
+	}
+	if r := s.ask("GET", "/"); r.StatusCode != 503 || r.ours() != "" || r.Header.Get("Retry-After") == "" {
+		t.Errorf("a newcomer: got %d, cookie %q", r.StatusCode, r.ours())
+	}
+	_, waiting := room.Queued(t)
+	if r := s.ask("GET", "/wr_check", "Cookie: "+waiting); r.StatusCode != 200 {
+		t.Errorf("who has a place: got %d", r.StatusCode)
+	}
 }

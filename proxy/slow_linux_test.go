@@ -45,7 +45,6 @@ func TestLoopRefusesNoHead(t *testing.T) {
 
 // A client that ends its side within a head is not waited for.
 func TestLoopEndsACutHead(t *testing.T) {
-	plainOnly(t) // a goroutine answers 400
 	s := serve(t, roomtest.New(t, 10), newSite(t, nil).URL, oneLoop)
 	w := s.dial().send("GET / HTTP/1.1\r\nHost: sh")
 	if err := w.Conn.(interface{ CloseWrite() error }).CloseWrite(); err != nil {
@@ -97,27 +96,15 @@ func TestDrainWaitsForAHead(t *testing.T) {
 	room := roomtest.New(t, 10)
 	s := serve(t, room, newSite(t, nil).URL, oneLoop)
 	w := inLoop(t, room, s)
+	before := s.metric("owr_bytes_total", "client", "in")
 	w.send("GET /last HTTP/1.1\r\nHost: shop.test\r\n")
-	awaits := func() bool {
-		found := make(chan bool, 1)
-		l := s.loops.all[0]
-		l.post(func() {
-			for _, c := range l.idle {
-				if len(c.partial) > 0 {
-					found <- true
-					return
-				}
-			}
-			found <- false
-		})
-		return <-found
-	}
+	awaits := func() bool { return s.metric("owr_bytes_total", "client", "in") > before }
 	eventually(t, "the loop has the beginning of the head", awaits)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
 	ended := make(chan error, 1)
 	go func() { ended <- s.Shutdown(ctx) }()
-	eventually(t, "the server drains", s.draining.Load)
+	eventually(t, "the server drains", s.dispatcher.Draining.Load)
 	if r := w.send("Cookie: %s\r\n\r\n", w.cookie).mustAnswer("GET"); r.StatusCode != 200 || !r.Close {
 		t.Errorf("got %d, close %v", r.StatusCode, r.Close)
 	}

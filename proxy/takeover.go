@@ -1,8 +1,6 @@
 package proxy
 
-import (
-	"net"
-)
+import "net"
 
 // takeOver makes fasthttp call serve with the client's connection after the handler has returned.
 // serve first reads what has been buffered. The connection closes when serve returns, and then free
@@ -12,7 +10,7 @@ import (
 // at its end. No other goroutine serves the connection by then, so free is called exactly once in
 // either case.
 func (x *exchange) takeOver(serve func(net.Conn), free func()) {
-	s, c := x.s, x.client()
+	s, c := x.s, x.c
 	s.work.Add(1)
 	c.onBreak = func() {
 		defer s.work.Done()

@@ -25,7 +25,7 @@ func (s *stand) mustBeFree(what string) {
 		eventually(s.t, what+": no "+name, func() bool { return left() == 0 })
 	}
 	eventually(s.t, what+": no connections to the origin in use", func() bool {
-		return s.first().origin.Busy() == 0
+		return s.first().Origin.Busy() == 0
 	})
 	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
 	defer cancel()

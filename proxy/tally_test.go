@@ -2,9 +2,7 @@ package proxy
 
 import (
 	"testing"
-	"time"
 
-	"github.com/openwaitingroom/owr/proxy/access"
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 )
 
@@ -56,26 +54,5 @@ func requestsAreCounted(t *testing.T, change func(*Config)) {
 				t.Errorf("%v bytes %s from or to the %s", got, direction, side)
 			}
 		}
-	}
-}
-
-// All that a proxied request costs for its metrics, but for the reading of the clock.
-func BenchmarkCount(b *testing.B) {
-	s := &Server{tallies: tallies{all: make([]tally, 1)}}
-	in := &room{live: &liveRoom{s: s, tallies: newRoomTallies(1)}}
-	now := time.Now()
-	rec := access.Record{
-		Begun: now, Status: 200, SiteStatus: 200, Source: access.ByOrigin, FirstByte: 800 * time.Microsecond,
-		Asked: now.Add(30 * time.Microsecond), Answered: now.Add(700 * time.Microsecond),
-	}
-	for b.Loop() {
-		t := &s.tallies.all[0]
-		t.client.in.Add(100)
-		t.client.out.Add(200)
-		t.origin.in.Add(200)
-		t.origin.out.Add(100)
-		rec.Out = 0
-		rec.Sent(200)
-		t.count(0, in, &rec)
 	}
 }

@@ -7,13 +7,11 @@ import (
 	"strings"
 
 	"github.com/openwaitingroom/owr/internal/flow"
-	"github.com/openwaitingroom/owr/proxy/page"
-	"github.com/openwaitingroom/owr/proxy/via"
+	"github.com/openwaitingroom/owr/proxy/internal/dispatch"
 )
 
 // This file holds TLS for the public listener (RFC 8446; RFC 5246 for older clients). A goroutine
-// serves a TLS connection from its first byte to its last. Event loops cannot do it: they read and
-// write descriptors without waiting, and TLS has to wait for whole records.
+// does the handshake. After it, either driver may serve the connection.
 
 // serverTLS returns the listener's configuration: TLS 1.2 or newer, and HTTP/1.1 as the only
 // protocol. A client that offers only other protocols gets the alert no_application_protocol (RFC
@@ -100,9 +98,8 @@ func looksLikeHTTP(start [5]byte) bool {
 
 // answerPlain answers a client that speaks plain HTTP to a TLS port.
 func (s *Server) answerPlain(c *clientConn) {
-	s.metrics.refused.Inc()
-	a := page.Answer{Status: 400, Kind: page.TypeText, Body: []byte("This port speaks HTTPS.\n"), Closes: true}
-	if _, err := c.paced.Write(noRoom.Append(nil, &a, via.Scope{})); err == nil {
+	s.dispatcher.CountRefusal()
+	if _, err := c.paced.Write(dispatch.Last(dispatch.Text(400, "This port speaks HTTPS."))); err == nil {
 		readAndForget(c.paced.Conn)
 	}
 }

@@ -27,12 +27,12 @@ func isWebSocket(h *http1.Head) bool {
 func (x *exchange) upgrade(p gate.Presence) {
 	out := buffers.get()
 	defer buffers.put(out)
-	out.data = x.appendRequest(out.data, &x.head, &x.from, &x.verdict, &x.client().siteName)
+	out.data = x.AppendRequest(out.data, &x.c.siteName)
 	r := responses.Get().(*http1.Response)
 	defer responses.Put(r)
-	c, _, size, err := x.client().roundTrip(nil, &x.head, &x.from, out.data, r, p)
-	if err == nil && r.Status == 101 && (!http1.EqualFold(r.Upgrade, "websocket") || !accepts(r, &x.head)) {
-		x.origin.Discard(c)
+	c, _, size, err := x.c.roundTrip(nil, out.data, r, p)
+	if err == nil && r.Status == 101 && (!http1.EqualFold(r.Upgrade, "websocket") || !accepts(r, &x.Head)) {
+		x.Room.Origin.Discard(c)
 		err = http1.ErrSwitch
 	}
 	if err != nil {
@@ -45,7 +45,7 @@ func (x *exchange) upgrade(p gate.Presence) {
 		x.relay(relayed{c, r, size, nil, p})
 		return
 	}
-	head := x.appendSwitchHead(nil, r)
+	head := x.AppendResponse(nil, r, false)
 	_, _ = c.Reader.Discard(size)
 	x.openTunnel(c, head, p)
 }
@@ -64,13 +64,6 @@ func accepts(r *http1.Response, h *http1.Head) bool {
 	return string(got) == base64.StdEncoding.EncodeToString(sum[:])
 }
 
-func (x *exchange) appendSwitchHead(dst []byte, r *http1.Response) []byte {
-	dst = append(dst, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"...)
-	gains := x.gate.Jar.GainOf(&x.verdict, &x.head, &x.from)
-	dst = x.onResponse(dst, r, &gains)
-	return append(dst, "\r\n"...)
-}
-
 // A tunnel connects a client with an origin. owr copies its bytes and does not interpret them.
 type tunnel struct {
 	s      *Server
@@ -83,8 +76,8 @@ type tunnel struct {
 
 // openTunnel takes the client's connection over from fasthttp.
 func (x *exchange) openTunnel(c *origin.Conn, head []byte, p gate.Presence) {
-	s, site := x.s, x.origin
-	t := &tunnel{s: s, gate: x.gate, client: x.client(), origin: c, token: p.Token}
+	s, site := x.s, x.Room.Origin
+	t := &tunnel{s: s, gate: x.Room.Gate, client: x.c, origin: c, token: p.Token}
 	t.client.framer.Tunnel()
 	c.WaitFor(nil) // the tunnel itself checks on its client
 	s.metrics.tunnels.Inc()
@@ -143,13 +136,13 @@ func (t *tunnel) run(client io.Reader, head []byte, p gate.Presence) {
 		case <-ticker.C:
 			idle := time.Since(time.Unix(0, t.moved.Load()))
 			if p.Owned() && !t.gate.Still(t.token) {
-				t.client.way.rec.Evicted()
+				t.client.x.Rec.Evicted()
 				return
 			}
 			if left == 1 && idle > t.s.cfg.IdleTimeout {
 				return
 			}
-			if there = keeps && t.client.link().there(); there {
+			if there = keeps && t.client.link().There(); there {
 				quiet.Keep()
 			}
 		case <-t.s.base.Done():

@@ -200,7 +200,7 @@ func TestTunnelIsCutAtTheEndOfADrain(t *testing.T) {
 	defer cancel()
 	done := make(chan error, 1)
 	go func() { done <- s.Shutdown(ctx) }()
-	eventually(t, "draining", s.draining.Load)
+	eventually(t, "draining", s.dispatcher.Draining.Load)
 	w.echo("meanwhile")
 	if err := <-done; err == nil {
 		t.Error("the drain did not run out of time")

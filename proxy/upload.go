@@ -98,7 +98,7 @@ func (u *upload) copy(body io.Reader) (clientErr, originErr error) {
 		case u.isStopped(): // owr has stopped the upload, not the client
 			return nil, context.Canceled
 		case !errors.Is(err, io.EOF):
-			u.client.tooSlow(err)
+			u.s.count.TooSlow(err)
 			return err, nil
 		case u.length >= 0 && total != u.length, !u.client.framer.Whole():
 			// fasthttp takes the end of the connection for the end of a chunked body.

@@ -3,6 +3,7 @@ package flow
 import (
 	"crypto/tls"
 	"errors"
+	"io"
 	"net"
 	"runtime"
 	"sync/atomic"
@@ -26,11 +27,25 @@ type Conn struct {
 	turns   atomic.Pointer[Turns] // nil except during a client's handshake
 	holds   atomic.Bool           // this connection holds a turn
 	begun   bool                  // it has had a turn; handshake's goroutine only
+	other   io.ReadWriter         // takes the place of Conn; nil: nothing does
+}
+
+// Divert makes TLS read and write through rw, without deadlines, until Attach. An event loop runs
+// TLS this way. Only Read and Write may be called meanwhile.
+func (c *Conn) Divert(rw io.ReadWriter) { c.Conn, c.other = nil, rw }
+
+// Attach ends Divert: TLS goes on over conn.
+func (c *Conn) Attach(conn net.Conn) {
+	c.Conn, c.other = conn, nil
+	c.writing.Forget()
 }
 
 // Read gives up the turn of a handshake while it waits for the other side, and then takes a new
 // one. A handshake that waits computes nothing.
 func (c *Conn) Read(p []byte) (int, error) {
+	if c.other != nil {
+		return c.other.Read(p)
+	}
 	turns := c.turns.Load()
 	if turns == nil {
 		return c.Conn.Read(p)
@@ -80,6 +95,9 @@ func (c *Conn) giveUp(turns *Turns) {
 // Write fails once the other side has taken no bytes for the stall time. During a handshake it also
 // gives up the turn.
 func (c *Conn) Write(p []byte) (int, error) {
+	if c.other != nil {
+		return c.other.Write(p)
+	}
 	if turns := c.turns.Load(); turns != nil {
 		c.giveUp(turns)
 	}

@@ -119,6 +119,7 @@ var Catalog = []Row{
 	{"owr_overhead_seconds", Histogram, Edge, "", "seconds", "Time that owr adds before the first byte of a proxied response."},
 	{"owr_origin_connect_seconds", Histogram, Edge, "", "seconds", "Time to connect to the origin."},
 	{"owr_bytes_total", Counter, Edge, "side direction", "bytes", "Bytes of HTTP and of tunnels, without TLS, by side (client, origin) and direction as owr sees it."},
+	{"owr_http_driver_requests_total", Counter, Edge, "driver", "requests", "Answered requests, by driver: loop, or the slower fasthttp."},
 	{"owr_requests_in_flight", Gauge, Edge, "", "requests", "Requests that are being decided or forwarded."},
 	{"owr_connections", Gauge, Edge, "", "connections", "Open connections of clients, tunnels included."},
 	{"owr_max_connections", Gauge, Edge, "", "connections", "The most connections of clients that a node takes; 0: no limit."},

@@ -29,16 +29,16 @@ func TestAKeyThatComesMeanwhile(t *testing.T) {
 	early := look()
 	room.Do(func(r *roomtest.Room) { r.Ring = keys })
 	unsaid := Verdict{Outcome: Failed} // which is said where the visitor is, and gives it no cookie
-	if v := g.carryOut(t.Context(), early, g.Proceed(early)); v != unsaid {
+	if v := g.CarryOut(t.Context(), early, g.Proceed(early)); v != unsaid {
 		t.Errorf("the key came meanwhile: got %+v", v)
 	}
 	room.Do(func(r *roomtest.Room) { r.Ring, r.NotReady = seal.Ring{seal.NewKey(9)}, errors.New("not yet") })
 	late := look()
-	if v := g.carryOut(t.Context(), late, g.Proceed(late)); v != unsaid {
+	if v := g.CarryOut(t.Context(), late, g.Proceed(late)); v != unsaid {
 		t.Errorf("the node is not ready: got %+v", v)
 	}
 	room.Do(func(r *roomtest.Room) { r.NotReady = nil })
-	if v := g.carryOut(t.Context(), late, g.Proceed(late)); v.Outcome != Waits || v.Token == token {
+	if v := g.CarryOut(t.Context(), late, g.Proceed(late)); v.Outcome != Waits || v.Token == token {
 		t.Errorf("a key that is gone: got %+v", v)
 	}
 }
@@ -56,7 +56,7 @@ func TestACookieWithoutAProofOnANodeThatIsBehind(t *testing.T) {
 		if next := g.Begin(v); next.Do != StepYield {
 			t.Fatalf("got %+v", next)
 		}
-		return g.carryOut(t.Context(), v, g.Proceed(v))
+		return g.CarryOut(t.Context(), v, g.Proceed(v))
 	}
 	room.Behindhand.Store(true)
 	for _, path := range []string{"/", PathCheck} {
@@ -90,7 +90,7 @@ func TestACookieWithoutAProofInAnOutage(t *testing.T) {
 			if next := g.Begin(v); next.Do != StepYield {
 				t.Fatalf("got %+v", next)
 			}
-			out = g.carryOut(t.Context(), v, g.Proceed(v))
+			out = g.CarryOut(t.Context(), v, g.Proceed(v))
 			now = now.Add(time.Second)
 		}
 		if out.Outcome != want || out.Token == token {

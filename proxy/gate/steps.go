@@ -325,10 +325,11 @@ func (g *Gate) Decide(ctx context.Context, h *http1.Head, from *via.Sender, coun
 	if next.Do == StepAnswer {
 		return next.Verdict
 	}
-	return g.carryOut(ctx, &v, g.Proceed(&v))
+	return g.CarryOut(ctx, &v, g.Proceed(&v))
 }
 
-func (g *Gate) carryOut(ctx context.Context, v *Visit, next Step) Verdict {
+// CarryOut carries out next and the steps after it, and waits where one says so.
+func (g *Gate) CarryOut(ctx context.Context, v *Visit, next Step) Verdict {
 	limit, cancel := context.WithTimeout(ctx, g.cfg.DecisionTimeout)
 	defer cancel()
 	for {

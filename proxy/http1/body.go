@@ -17,7 +17,7 @@ type BodyReader struct {
 	br     *bufio.Reader
 	length int64 // as in Response.Length
 	left   int64 // bytes left of the body, or of the current chunk
-	inside bool  // a chunk has begun, so its line end comes before the next size line
+	lines  chunkLines
 	Ended  bool
 }
 
@@ -71,40 +71,46 @@ const maxTrailer = 16 << 10
 // nextChunk reads the line end of the previous chunk, and the size of the next one. After the last
 // chunk it reads the trailer.
 func (b *BodyReader) nextChunk() error {
-	if b.inside {
-		end, err := b.line()
+	for b.left == 0 && !b.Ended {
+		line, err := b.line()
 		if err != nil {
 			return err
 		}
-		if len(end) > 0 {
-			return errChunk
-		}
-	}
-	line, err := b.line()
-	if err != nil {
-		return err
-	}
-	size, ok := parseChunkSize(line)
-	if !ok {
-		return errChunk
-	}
-	b.inside, b.left = true, size
-	if size > 0 {
-		return nil
-	}
-	for total := 0; total < maxTrailer; total += len(line) {
-		if line, err = b.line(); err != nil {
+		if b.left, b.Ended, err = b.lines.take(line); err != nil {
 			return err
 		}
-		if len(line) == 0 {
-			b.Ended = true
-			return nil
-		}
 	}
-	return errChunk
+	return nil
 }
 
-// line reads a line and returns it without its CRLF.
+// chunkLines follows the lines between the data of a chunked response.
+type chunkLines struct {
+	inside  bool // a chunk has begun, so its line end comes before the next size line
+	last    bool // the last chunk has come, so lines belong to the trailer
+	trailer int  // bytes of the trailer so far
+}
+
+// take reads the next line, with its line end. It returns how many bytes of data follow.
+func (c *chunkLines) take(line []byte) (data int64, ended bool, err error) {
+	line, ok := bytes.CutSuffix(line, []byte("\r\n"))
+	switch {
+	case !ok:
+	case c.last:
+		c.trailer += len(line)
+		ended, ok = len(line) == 0, c.trailer < maxTrailer
+	case c.inside:
+		c.inside, ok = false, len(line) == 0
+	default:
+		data, ok = parseChunkSize(line)
+		c.inside, c.last = true, data == 0
+	}
+	if !ok {
+		return 0, false, errChunk
+	}
+	return data, ended, nil
+}
+
+// line reads a line with its line end.
 func (b *BodyReader) line() ([]byte, error) {
 	line, err := b.br.ReadSlice('\n')
 	switch {
@@ -112,13 +118,8 @@ func (b *BodyReader) line() ([]byte, error) {
 		return nil, io.ErrUnexpectedEOF
 	case errors.Is(err, bufio.ErrBufferFull):
 		return nil, errChunk
-	case err != nil:
-		return nil, err
 	}
-	if len(line) < 2 || line[len(line)-2] != '\r' {
-		return nil, errChunk
-	}
-	return line[:len(line)-2], nil
+	return line, err
 }
 
 // parseChunkSize reads up to 15 hexadecimal digits and skips extensions.

@@ -272,7 +272,7 @@ var mutants = []mutant{
 	},
 	{
 		name: "a request on a connection to another room's site", pkg: "./proxy", test: "TestRoomsOfRequests",
-		edits: one("proxy/upstream_linux.go", "if l.site != nil && l.site.pool == pool {", "if l.site != nil {"),
+		edits: one("proxy/internal/loop/upstream_linux.go", "if l.site != nil && l.site.pool == pool {", "if l.site != nil {"),
 	},
 	{
 		name: "a command taken from a cached response", pkg: "./proxy/gate", test: "TestCachedAnswers",

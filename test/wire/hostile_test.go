@@ -179,7 +179,7 @@ func (w *way) suffer(h hostility, number int, at position) string {
 	tag := newTag()
 	length := w.aside
 	if h.body != "" {
-		length = fmt.Sprintf("Content-Length: %d\r\n", len(h.body))
+		length += fmt.Sprintf("Content-Length: %d\r\n", len(h.body))
 	}
 	c.send(fmt.Sprintf("%s /hostile%d-%s HTTP/1.1\r\nHost: shop.test\r\nAccept: application/json\r\n%s%s\r\n%s", h.method, number, tag, w.inside, length, h.body))
 	a, err := c.answer(h.method)
@@ -333,9 +333,9 @@ func (w *way) retried(method, path, body string, most int) string {
 	}
 	tag := newTag()
 	if body == "" {
-		body = w.aside + "\r\n"
+		body = "\r\n"
 	}
-	c.send(method + " " + path + tag + " HTTP/1.1\r\nHost: shop.test\r\n" + w.inside + body)
+	c.send(method + " " + path + tag + " HTTP/1.1\r\nHost: shop.test\r\n" + w.inside + w.aside + body)
 	a, err := c.answer(method)
 	if err != nil || a.status != http.StatusBadGateway {
 		return fmt.Sprintf("got %d %q, %v, want 502", a.status, a.body, err)

@@ -32,14 +32,12 @@ type way struct {
 	origin  *recorder
 	inside  string      // the Cookie line of the visitor that has the slot
 	waiting string      // of one in line
-	aside   string      // a line that says nothing, for requests without a body
+	aside   string      // a line that says nothing
 	public  *tls.Config // how a client speaks to it, nil: without TLS
 }
 
-// ways are what decides how a connection is served. The event loops are what Linux has for a plain
-// origin; with an origin behind TLS there are none, and a goroutine has each connection, with the
-// same short way through the proxy; and what that way does not take, such as a request that says it
-// has no body, goes through fasthttp. Visitors over TLS have goroutines too.
+// ways are what decides how a connection is served: TLS on either side, and the driver. The event
+// loops leave a request with an Expect line to fasthttp.
 var ways = []struct {
 	name   string
 	secure bool // the origin
@@ -47,8 +45,9 @@ var ways = []struct {
 	aside  string
 }{
 	{name: "loops"},
-	{name: "goroutines", secure: true},
-	{name: "fasthttp", aside: "Content-Length: 0\r\n"},
+	{name: "https site", secure: true},
+	{name: "fasthttp", aside: "Expect: nothing\r\n"},
+	{name: "fasthttp with TLS", secure: true, public: true, aside: "Expect: nothing\r\n"},
 	{name: "public TLS", public: true},
 }
 

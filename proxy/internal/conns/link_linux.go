@@ -1,4 +1,4 @@
-package proxy
+package conns
 
 import (
 	"syscall"
@@ -16,8 +16,8 @@ const (
 // before a client counts as away. One is normal: its answer may still be on its way.
 const lostProbes = 2
 
-// linkOf returns the state of a TCP connection.
-func linkOf(fd int) link {
+// LinkOf returns the state of a TCP connection.
+func LinkOf(fd int) Link {
 	// These are the first bytes of tcp_info: tcpi_state, tcpi_ca_state, tcpi_retransmits,
 	// tcpi_probes.
 	var info [4]byte
@@ -25,11 +25,11 @@ func linkOf(fd int) link {
 	_, _, errno := syscall.RawSyscall6(syscall.SYS_GETSOCKOPT, uintptr(fd), syscall.IPPROTO_TCP, syscall.TCP_INFO,
 		uintptr(unsafe.Pointer(&info)), uintptr(unsafe.Pointer(&size)), 0)
 	if errno != 0 {
-		return link{}
+		return Link{}
 	}
-	return link{
-		ended: info[0] == tcpCloseWait || info[0] == tcpLastAck,
-		gone:  info[0] == tcpClose,
-		away:  info[2] >= lostProbes || info[3] >= lostProbes,
+	return Link{
+		Ended: info[0] == tcpCloseWait || info[0] == tcpLastAck,
+		Gone:  info[0] == tcpClose,
+		Away:  info[2] >= lostProbes || info[3] >= lostProbes,
 	}
 }

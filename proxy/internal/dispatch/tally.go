@@ -1,6 +1,7 @@
-package proxy
+package dispatch
 
 import (
+	"math/rand/v2"
 	"strconv"
 	"sync/atomic"
 
@@ -9,14 +10,17 @@ import (
 	"github.com/openwaitingroom/owr/internal/metric"
 	"github.com/openwaitingroom/owr/proxy/access"
 	"github.com/openwaitingroom/owr/proxy/gate"
+	"github.com/openwaitingroom/owr/proxy/origin"
 )
 
 // A tally counts what one event loop has served, and some of the goroutines. A request only adds to
 // it. So loops do not wait for each other's caches, and the sums are made at each scrape.
 type tally struct {
 	versions  [2]atomic.Int64 // by oldVersion and newVersion
-	client    traffic
-	origin    traffic // of event loops; that of goroutines is in Server.origins
+	drivers   [len(driverNames)]atomic.Int64
+	InFlight  atomic.Int64 // requests that are being decided or forwarded
+	Client    origin.Traffic
+	Origin    origin.Traffic // of event loops; that of goroutines is in Dispatcher.origins
 	firstByte [access.Sources]metric.Times
 	overhead  metric.Times
 	connect   metric.Times
@@ -30,6 +34,40 @@ const (
 
 var versionNames = [...]string{"1.0", "1.1"}
 
+const (
+	byLoop = iota
+	byFasthttp
+)
+
+var driverNames = [...]string{byLoop: "loop", byFasthttp: "fasthttp"}
+
+// A Meter counts and logs what a driver serves. The driver adds the bytes and requests in flight.
+type Meter struct {
+	*tally
+	number int // of the tally
+	driver int
+	lines  access.Lines // nil: no access log
+}
+
+// LoopMeter returns the meter of the nth event loop, which alone may use it.
+func (d *Dispatcher) LoopMeter(n int) Meter {
+	m := Meter{tally: &d.tallies.all[n], number: n, driver: byLoop}
+	if d.cfg.Access != nil {
+		m.lines = d.cfg.Access.Lines.Ring()
+	}
+	return m
+}
+
+// SharedMeter returns a meter for a connection that fasthttp serves.
+func (d *Dispatcher) SharedMeter() Meter {
+	n := rand.IntN(len(d.tallies.all))
+	m := Meter{tally: &d.tallies.all[n], number: n, driver: byFasthttp}
+	if d.cfg.Access != nil {
+		m.lines = d.cfg.Access.Lines
+	}
+	return m
+}
+
 // A roomTally is the part of a tally that is about one room.
 type roomTally struct {
 	answers   [access.Sources][6]atomic.Int64 // by the first digit of the status
@@ -37,11 +75,8 @@ type roomTally struct {
 	firstByte metric.Times                    // of the site
 }
 
-// traffic counts bytes of HTTP and of tunnels, without TLS.
-type traffic struct{ in, out atomic.Int64 }
-
-// count adds a request that has ended. in is its room, nil if it was not looked up.
-func (t *tally) count(n int, in *room, rec *access.Record) {
+// count adds a request that has ended in a room.
+func (t *Meter) count(in *Room, rec *access.Record) {
 	if rec.Status == 0 {
 		return // nobody has got an answer
 	}
@@ -50,8 +85,9 @@ func (t *tally) count(n int, in *room, rec *access.Record) {
 		version = oldVersion
 	}
 	t.versions[version].Add(1)
+	t.drivers[t.driver].Add(1)
 	t.firstByte[rec.Source].Observe(rec.FirstByte)
-	r := in.live.tally(n)
+	r := in.live.tally(t.number)
 	r.answers[rec.Source][rec.Status/100%6].Add(1)
 	if rec.SiteStatus == 0 {
 		return
@@ -107,7 +143,7 @@ func pollAnswerOf(v *gate.Verdict) pollAnswer {
 
 // tallies are all of a server. They are its metrics of requests.
 type tallies struct {
-	s   *Server
+	d   *Dispatcher
 	all []tally
 }
 
@@ -120,6 +156,8 @@ var (
 	siteFirstDesc = metric.Desc("owr_origin_first_byte_seconds")
 	connectDesc   = metric.Desc("owr_origin_connect_seconds")
 	siteDesc      = metric.Desc("owr_origin_responses_total")
+	driversDesc   = metric.Desc("owr_http_driver_requests_total")
+	inFlightDesc  = metric.Desc("owr_requests_in_flight")
 	bytesDesc     = metric.Desc("owr_bytes_total")
 )
 
@@ -127,6 +165,7 @@ var (
 func (ts *tallies) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		requestsDesc, versionsDesc, firstByteDesc, overheadDesc, pollsDesc, siteFirstDesc, connectDesc, siteDesc, bytesDesc,
+		driversDesc, inFlightDesc,
 	} {
 		out <- d
 	}
@@ -139,8 +178,10 @@ func (ts *tallies) Collect(out chan<- prometheus.Metric) {
 	}
 	var versions [len(versionNames)]int64
 	var firstByte [access.Sources]metric.TimesSum
+	var drivers [len(driverNames)]int64
+	var inFlight int64
 	var overhead, connect metric.TimesSum
-	client, site := [2]int64{}, [2]int64{ts.s.origins.In.Load(), ts.s.origins.Out.Load()}
+	client, site := [2]int64{}, [2]int64{ts.d.origins.In.Load(), ts.d.origins.Out.Load()}
 	for i := range ts.all {
 		t := &ts.all[i]
 		for v := range versions {
@@ -149,10 +190,14 @@ func (ts *tallies) Collect(out chan<- prometheus.Metric) {
 		for from := range firstByte {
 			firstByte[from].Add(&t.firstByte[from])
 		}
+		for d := range drivers {
+			drivers[d] += t.drivers[d].Load()
+		}
+		inFlight += t.InFlight.Load()
 		overhead.Add(&t.overhead)
 		connect.Add(&t.connect)
-		client[0], client[1] = client[0]+t.client.in.Load(), client[1]+t.client.out.Load()
-		site[0], site[1] = site[0]+t.origin.in.Load(), site[1]+t.origin.out.Load()
+		client[0], client[1] = client[0]+t.Client.In.Load(), client[1]+t.Client.Out.Load()
+		site[0], site[1] = site[0]+t.Origin.In.Load(), site[1]+t.Origin.Out.Load()
 	}
 	for v, n := range versions {
 		count(versionsDesc, n, versionNames[v])
@@ -160,13 +205,17 @@ func (ts *tallies) Collect(out chan<- prometheus.Metric) {
 	for from := range firstByte {
 		out <- firstByte[from].Metric(firstByteDesc, access.Source(from).String())
 	}
+	for d, n := range drivers {
+		count(driversDesc, n, driverNames[d])
+	}
+	out <- prometheus.MustNewConstMetric(inFlightDesc, prometheus.GaugeValue, float64(inFlight))
 	out <- overhead.Metric(overheadDesc)
 	out <- connect.Metric(connectDesc)
 	for i, direction := range []string{"in", "out"} {
 		count(bytesDesc, client[i], "client", direction)
 		count(bytesDesc, site[i], "origin", direction)
 	}
-	for _, r := range ts.s.plan.Load().rooms {
+	for _, r := range ts.d.plan.Load().rooms {
 		r.live.collect(count, out)
 	}
 }

@@ -1,47 +1,38 @@
-package proxy
+package dispatch
 
 import (
 	"bytes"
-	"net/netip"
 
-	"github.com/openwaitingroom/owr/proxy/access"
 	"github.com/openwaitingroom/owr/proxy/gate"
 	"github.com/openwaitingroom/owr/proxy/http1"
 	"github.com/openwaitingroom/owr/proxy/page"
-	"github.com/openwaitingroom/owr/proxy/via"
 	"github.com/openwaitingroom/owr/route"
 )
 
-// find returns the way of a request, and where the request comes from. It is called once for each
-// request that is begun, and notes in its record who asks for what.
-func (p *plan) find(rec *access.Record, h *http1.Head, peer netip.Addr) (way, via.Sender) {
-	from, w := p.proxies.SenderOf(peer, h.Fields), way{room: p.rooms[0]}
-	if p.router != nil {
-		w = p.route(h, &from)
+// find sets the room of a request, and the rule by which it bypasses the room, if there is one.
+func (p *plan) find(r *Request) {
+	r.Room, r.rule = p.rooms[0], nil
+	if p.router == nil {
+		return
 	}
-	w.rec = rec
-	rec.Request(h, &from, w.config.Name)
-	return w, from
-}
-
-func (p *plan) route(h *http1.Head, from *via.Sender) way {
+	h, from := &r.Head, r.From()
 	q := route.Request{Method: h.Method, Host: from.HostAsked(h.Fields), Target: h.Target, Path: h.Path, Client: from.Client, Head: h}
-	if gate.OwnPath(h.Path) {
-		return way{room: p.asked(&q, h)}
+	if r.Own() {
+		r.Room = p.asked(&q, h)
+		return
 	}
 	index, bypass := p.router.Route(&q)
-	w := way{room: p.rooms[index]}
-	if bypass != nil && (!w.config.Strict || !w.isShut()) {
-		w.rule = w.rules[bypass]
+	r.Room = p.rooms[index]
+	if bypass != nil && (!r.Room.Config.Strict || !r.Room.isShut()) {
+		r.rule = r.Room.rules[bypass]
 	}
-	return w
 }
 
 // asked returns the room that a request for one of owr's own paths is about.
 //
 // The pages and redirects of owr name it in the query. A page of the operator's own may not do
 // that, and its address tells the room then: the browser sends the address as the referrer.
-func (p *plan) asked(q *route.Request, h *http1.Head) *room {
+func (p *plan) asked(q *route.Request, h *http1.Head) *Room {
 	if r := p.carried(q, q.Target); r != nil {
 		return r
 	}
@@ -61,7 +52,7 @@ func (p *plan) asked(q *route.Request, h *http1.Head) *room {
 
 // carried returns the room that the query of an own path names, or the room of the page that the
 // visitor wants to return to. nil: the query says neither.
-func (p *plan) carried(q *route.Request, target []byte) *room {
+func (p *plan) carried(q *route.Request, target []byte) *Room {
 	name, back := page.Carried(target)
 	if r := p.named[string(name)]; r != nil {
 		return r
@@ -73,7 +64,7 @@ func (p *plan) carried(q *route.Request, target []byte) *room {
 }
 
 // at returns the room of a page on the host that q asks.
-func (p *plan) at(q *route.Request, target []byte) *room {
+func (p *plan) at(q *route.Request, target []byte) *Room {
 	wanted := *q
 	wanted.Method, wanted.Target, wanted.Path = []byte("GET"), target, pathOf(target)
 	index, _ := p.router.Route(&wanted)

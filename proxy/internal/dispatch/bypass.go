@@ -1,4 +1,4 @@
-package proxy
+package dispatch
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
@@ -27,16 +27,16 @@ func (p *plan) addRules(passed *prometheus.CounterVec) {
 			if limiters[b] == nil && b.Rate > 0 {
 				limiters[b] = rate.NewLimiter(rate.Limit(b.Rate), b.Rate)
 			}
-			r.rules[b] = &rule{passed.WithLabelValues(r.config.Name, b.Name), limiters[b]}
+			r.rules[b] = &rule{passed.WithLabelValues(r.Config.Name, b.Name), limiters[b]}
 		}
 	}
 }
 
-// bypass decides about a request that a rule lets pass the room by.
-func (w *way) bypass(h *http1.Head) gate.Verdict {
-	v := w.gate.Bypass(h, w.rule.rate == nil || w.rule.rate.Allow())
+// decide decides about a request that a rule lets pass the room by.
+func (r *rule) decide(g *gate.Gate, h *http1.Head) gate.Verdict {
+	v := g.Bypass(h, r.rate == nil || r.rate.Allow())
 	if v.Outcome == gate.LetIn {
-		w.rule.passed.Inc()
+		r.passed.Inc()
 	}
 	return v
 }
