@@ -6,39 +6,6 @@ import "github.com/openwaitingroom/owr/queue"
 // nothing.
 var elsewhereVerdict = Verdict{Outcome: Elsewhere}
 
-// An Outcome is the kind of answer that a request gets.
-type Outcome uint8
-
-// The outcomes.
-const (
-	LetIn     Outcome = iota // the origin's answer
-	Waits                    // the visitor's place in the queue
-	Full                     // the queue is full
-	Failed                   // the table would have to change, which is not possible now
-	Limited                  // too many requests from one visitor or address
-	Shed                     // a new visitor for which the cluster has no time or no memory
-	Works                    // WR_POW: the visitor has to work for a place, or to wait for one
-	NoCookies                // the page was given a cookie, and its poll does not bring it
-	Withheld                 // an unowned request (owner.go); new visitors are not let in either
-	Resent                   // caused by another site; a page of ours asks to send it again
-	Elsewhere                // the browser came by http and is sent to https
-	Paused                   // ModePause: the visitor keeps its slot, and nobody gets to the site
-	Closed                   // ModeReject
-	Draining                 // ModeDrain: the visitor is new, and nobody joins the queue any more
-	Called                   // it is the visitor's turn, and its poll takes no slot
-	Away                     // the visitor was called and did not come; its poll does not bring it back
-	Ambiguous                // the request names two visitors
-	outcomes
-)
-
-var outcomeNames = [outcomes]string{
-	"active", "queued", "full", "failed", "limited", "shed", "challenged", "no_cookies", "withheld", "resent", "to_https",
-	"paused", "closed", "draining", "released", "away", "ambiguous",
-}
-
-// String returns the name that the metrics use.
-func (o Outcome) String() string { return outcomeNames[o] }
-
 // A Verdict is the outcome for one request, and what the visitor is told.
 type Verdict struct {
 	Outcome Outcome

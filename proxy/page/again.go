@@ -134,16 +134,9 @@ func appendAttribute(dst, text []byte) []byte {
 // postedPage returns the page for a person that has sent a form and is not let in. We keep nothing
 // of the form.
 func (o *Set) postedPage(h *http1.Head, v *gate.Verdict) Answer {
-	a := Answer{Status: 429, RetryAfter: o.retryAfter(v.Position), Tell: v}
-	switch v.Outcome {
-	case gate.Full:
-		a.Status, a.RetryAfter = 503, retryFull
-	case gate.Failed:
-		a.Status, a.RetryAfter = 503, RetryFailed
-	case gate.Shed:
-		a.Status, a.RetryAfter, a.Tell = 503, o.retryShed(), nil
-	case gate.Limited:
-		a.RetryAfter = RetryFailed
+	a := o.refusal(v)
+	if m := v.Outcome.Meaning(); m.ByMode {
+		return o.notice(o.languageOf(h), h.Target, v, a, notice{title: "posted", hint: m.Hint})
 	}
 	return o.notice(o.languageOf(h), nil, v, a, notice{title: "posted", hint: "posted_hint", button: "see_line", url: queuePage(o.name), window: true})
 }

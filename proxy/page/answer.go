@@ -2,6 +2,7 @@
 package page
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
@@ -28,17 +29,11 @@ const (
 
 // How many seconds a client is asked to stay away if no position gives a better number.
 const (
-	retryFull   = 30
 	RetryFailed = 2
 	retryShed   = 5 // the minimum; up to three times as long
-	retryClosed = 60
 
 	retrySite     = 5 // the minimum after an error of the site; up to twice as long
 	retrySiteMost = 30 * time.Second
-
-	// A page without a cookie cannot wait for a place. It polls only to find out whether cookies
-	// work now.
-	retryNoCookies = 60
 )
 
 // A Set makes every response of owr's own for one room, for whichever driver sends it: pages, JSON,
@@ -181,7 +176,7 @@ func (o *Set) setProblem(a *Answer, h *http1.Head, v *gate.Verdict, detail strin
 		told := o.placeOf(v, a.RetryAfter)
 		p.Position = told.Position
 		if o.name != "" || v.Outcome == gate.Ambiguous {
-			p.Code = problemCode(v)
+			p.Code = cmp.Or(v.Outcome.Meaning().Code, statusOf(v))
 		}
 		if o.name != "" {
 			p.Room, p.Eta = o.name, &told.Estimate
@@ -208,69 +203,56 @@ func (o *Set) heldStatus(v *gate.Verdict) int {
 	return o.cfg.QueueStatus
 }
 
-// ambiguous returns the answer to a request that names two visitors. Only a program sends one.
-func (o *Set) ambiguous(h *http1.Head, v *gate.Verdict) Answer {
-	a := Answer{Status: 400}
-	o.setProblem(&a, h, v, "The request names two visitors, in its tickets or cookies. Send one of them.")
-	return a
-}
-
 // standsStill is what programs of queued visitors are told while the line does not move.
 const standsStill = "The line stands still at the moment. Your place is kept."
 
 // Hold returns the answer to a request that is not let in.
 func (o *Set) Hold(h *http1.Head, v *gate.Verdict, from *via.Sender) Answer {
-	a, shut := o.shut(h, v)
-	if !shut {
-		a = o.hold(h, v, from)
-	}
+	a := o.hold(h, v, from)
 	a.roomLines, a.reader = roomLines{true, statusOf(v), o.shown(v.Position)}, o.cfg.CORS.readerOf(h)
 	return a
 }
 
 func (o *Set) hold(h *http1.Head, v *gate.Verdict, from *via.Sender) Answer {
-	if v.Outcome == gate.Elsewhere {
-		return o.secureAnswer(h, from)
-	}
 	switch {
-	case v.Outcome == gate.Ambiguous:
-		return o.ambiguous(h, v)
+	case v.Outcome == gate.Elsewhere:
+		return o.secureAnswer(h, from)
 	case v.Outcome == gate.Resent:
 		return o.linkAgain(h)
+	case v.Outcome == gate.Ambiguous: // only a program sends such a request
 	case h.Navigation():
 		return o.holdPage(h, v)
 	case h.FormPost():
 		return o.postedPage(h, v)
 	}
-	a := Answer{Tell: v}
-	detail := ""
-	switch v.Outcome {
-	case gate.Full:
-		a.Status, a.RetryAfter, detail = 503, retryFull, "The waiting line is full."
-	case gate.Failed:
-		a.Status, a.RetryAfter, detail = 503, RetryFailed, "The waiting room cannot decide at the moment."
-		if standingOf(v) == standsOut {
-			detail = "You are not in line yet, and nobody can join it at the moment."
-		}
-	case gate.Shed:
-		a.Status, a.RetryAfter, detail = 503, o.retryShed(), "Too many visitors are arriving at the moment."
-	case gate.Limited:
-		a.Status, a.RetryAfter, detail = 429, RetryFailed, "Too many requests."
-	case gate.Works:
-		a.Status, a.RetryAfter, detail = 429, min(o.retryAfter(v.Position), v.Work().Wait), "You have no place in the waiting line yet."
-	case gate.Withheld:
-		a.Status, a.RetryAfter, detail = 429, o.retryWithheld(), "The site is full, and this request came without a cookie that says whose it is."
-	default:
-		a.Status, a.RetryAfter, detail = 429, o.retryAfter(v.Position), "You are in the waiting line."
-		switch standingOf(v) {
-		case standsHalted:
-			detail += " " + standsStill
-		case standsMoved:
-			detail += " " + lang.Of(lang.English).Text("lost")
-		}
-	}
-	o.setProblem(&a, h, v, detail)
+	a := o.refusal(v)
+	o.setProblem(&a, h, v, detailOf(v))
 	return a
+}
+
+// refusal returns an answer without a body for a request that is not let in.
+func (o *Set) refusal(v *gate.Verdict) Answer {
+	a := Answer{Status: cmp.Or(v.Outcome.Meaning().Status, 429), RetryAfter: o.retryOf(v), Tell: v}
+	if v.Outcome == gate.Closed {
+		a.Status = cmp.Or(o.cfg.RejectStatus, a.Status)
+	}
+	return a
+}
+
+// detailOf returns what a program is told that is not let in.
+func detailOf(v *gate.Verdict) string {
+	const inLine = "You are in the waiting line."
+	switch text, stands := v.Outcome.Meaning().Text, standingOf(v); {
+	case v.Outcome == gate.Failed && stands == standsOut:
+		return "You are not in line yet, and nobody can join it at the moment."
+	case text != "":
+		return text
+	case stands == standsHalted:
+		return inLine + " " + standsStill
+	case stands == standsMoved:
+		return inLine + " " + lang.Of(lang.English).Text("lost")
+	}
+	return inLine
 }
 
 // secureAnswer redirects a browser to the same page by https. A form goes with it: after a 307 the

@@ -7,6 +7,7 @@ import (
 
 	"github.com/openwaitingroom/owr/proxy/gate"
 	"github.com/openwaitingroom/owr/proxy/http1"
+	"github.com/openwaitingroom/owr/proxy/internal/meaning"
 	"github.com/openwaitingroom/owr/proxy/lang"
 	"github.com/openwaitingroom/owr/proxy/template"
 	"github.com/openwaitingroom/owr/proxy/via"
@@ -22,23 +23,20 @@ const pageRefresh = 5
 
 // holdPage answers a person that is not let in.
 func (o *Set) holdPage(h *http1.Head, v *gate.Verdict) Answer {
-	switch v.Outcome {
-	case gate.Full:
-		return o.turnAway(h, v, Answer{Status: 503, RetryAfter: retryFull, Tell: v}, notice{title: "full", hint: "full_hint", refresh: retryFull})
-	case gate.Shed:
-		return o.turnAway(h, v, Answer{Status: 503, RetryAfter: o.retryShed()}, notice{title: "arriving", hint: "arriving_hint", refresh: leastRefresh})
-	case gate.Limited:
-		return o.turnAway(h, v, Answer{Status: 429, RetryAfter: RetryFailed, Tell: v}, notice{title: "arriving", hint: "limited_hint"})
-	case gate.Withheld:
-		return o.notice(o.languageOf(h), h.Target, v, Answer{Status: 429, RetryAfter: o.retryWithheld()},
-			notice{title: "framed", hint: "framed_hint", button: "open_window", window: true})
-	case gate.Failed:
-		if v.Token == (queue.Token{}) {
-			// There is no cookie to give yet, so no other page could recognize the visitor.
-			return o.waitingPage(h, v, 503)
+	switch m := v.Outcome.Meaning(); {
+	case m.Title != "":
+		a, n := o.refusal(v), notice{title: m.Title, hint: m.Hint}
+		if m.Reloads {
+			if n.refresh = a.RetryAfter; m.Retry != meaning.KeepSlot {
+				n.refresh = max(n.refresh, leastRefresh)
+			}
 		}
-	}
-	switch {
+		return o.turnAway(h, v, a, n)
+	case v.Outcome == gate.Withheld:
+		return o.notice(o.languageOf(h), h.Target, v, o.refusal(v), notice{title: "framed", hint: "framed_hint", button: "open_window", window: true})
+	case v.Outcome == gate.Failed && v.Token == (queue.Token{}):
+		// There is no cookie to give yet, so no other page could recognize the visitor.
+		return o.waitingPage(h, v, 503)
 	case crawler(h):
 		// Search engines keep an address that answers "later". Behind a redirect, the page would
 		// make them drop the address.
@@ -180,41 +178,6 @@ func (o *Set) languageOf(h *http1.Head) *lang.Language {
 
 // paramLanguage of an address of owr's own names the language of the page.
 const paramLanguage = "lang"
-
-// shuttings are the outcomes for visitors that the mode of the room keeps out. They have no line to
-// wait in. detail is for programs.
-var shuttings = map[gate.Outcome]struct {
-	notice
-	detail string
-}{
-	gate.Paused:   {notice{title: "paused", hint: "paused_hint", refresh: retryPaused}, "The site takes a short break. You are still inside."},
-	gate.Closed:   {notice{title: "closed", hint: "closed_hint"}, "It is closed here at the moment."},
-	gate.Draining: {notice{title: "draining", hint: "draining_hint", refresh: retryFull}, "Nobody can join the waiting line any more."},
-}
-
-// shut answers a request that the mode of the room keeps out. It reports false for every other one.
-func (o *Set) shut(h *http1.Head, v *gate.Verdict) (Answer, bool) {
-	s, is := shuttings[v.Outcome]
-	if !is {
-		return Answer{}, false
-	}
-	a := Answer{Status: 503, RetryAfter: o.retryShut(v), Tell: v}
-	if v.Outcome == gate.Closed && o.cfg.RejectStatus != 0 {
-		a.Status = o.cfg.RejectStatus
-	}
-	switch {
-	case h.Navigation():
-		if s.refresh > 0 {
-			s.refresh = a.RetryAfter
-		}
-		a = o.turnAway(h, v, a, s.notice)
-	case h.FormPost():
-		a = o.notice(o.languageOf(h), h.Target, v, a, notice{title: "posted", hint: s.hint})
-	default:
-		o.setProblem(&a, h, v, s.detail)
-	}
-	return a, true
-}
 
 // An Asker is what an answer about the site needs of a request that the site did not answer.
 type Asker struct {

@@ -17,45 +17,7 @@ type roomLines struct {
 
 // statusOf returns the word for how a visitor stands, in polls of version 2 and in X-WR-Status. It
 // is empty for one that goes on to the site.
-func statusOf(v *gate.Verdict) string {
-	switch v.Outcome {
-	case gate.Waits, gate.Works, gate.Withheld:
-		return "waiting"
-	case gate.Full:
-		return "full"
-	case gate.Failed, gate.Shed:
-		return "error"
-	case gate.Limited:
-		return "limited"
-	case gate.NoCookies:
-		return "no_cookies"
-	case gate.Paused:
-		return "paused"
-	case gate.Closed:
-		return "closed"
-	case gate.Draining:
-		return "draining"
-	case gate.Called:
-		return "released"
-	case gate.Away:
-		return "away"
-	case gate.Ambiguous:
-		return "ambiguous"
-	}
-	return ""
-}
-
-// problemCode returns the word for the same in a problem document.
-func problemCode(v *gate.Verdict) string {
-	switch status := statusOf(v); status {
-	case "waiting":
-		return "queued"
-	case "error":
-		return "unavailable"
-	default:
-		return status
-	}
-}
+func statusOf(v *gate.Verdict) string { return v.Outcome.Meaning().Word }
 
 // append appends these lines. Below feature level 5 the room has no name, and there are none.
 func (l *roomLines) append(dst []byte, room string) []byte {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/openwaitingroom/owr/proxy/gate"
+	"github.com/openwaitingroom/owr/proxy/internal/meaning"
 	"github.com/openwaitingroom/owr/queue"
 )
 
@@ -27,10 +28,6 @@ const jitter = 0.3
 // retryShed returns how many seconds a new visitor that is turned away is asked to stay away.
 func (o *Set) retryShed() int { return retryShed + int(2*retryShed*o.pace.random()) }
 
-// retryWithheld returns how many seconds the sender of an unowned request is asked to stay away: as
-// long as a visitor at the end of the queue.
-func (o *Set) retryWithheld() int { return o.retryAfter(o.room.Counts().Line() + 1) }
-
 // after returns how long a visitor at that position is asked to stay away, jitter included. times
 // is the factor for an overload; it is 1 otherwise. The result is always well below the time after
 // which the visitor would count as absent.
@@ -42,16 +39,26 @@ func (p pace) after(position int, times float64, limits queue.Limits) time.Durat
 
 const retryPaused = 15 // the maximum
 
-// retryShut returns how many seconds such a visitor is asked to stay away. One that is inside keeps
-// its slot by asking again.
-func (o *Set) retryShut(v *gate.Verdict) int {
-	switch v.Outcome {
-	case gate.Closed:
-		return retryClosed
-	case gate.Paused:
+// retryOf returns how many seconds the visitor of a verdict is asked to stay away.
+func (o *Set) retryOf(v *gate.Verdict) int {
+	switch retry := v.Outcome.Meaning().Retry; retry {
+	case meaning.ByPosition:
+		return o.retryAfter(v.Position)
+	case meaning.AsFirst:
+		return o.retryAfter(1)
+	case meaning.AsLast:
+		return o.retryAfter(o.room.Counts().Line() + 1)
+	case meaning.AfterWork:
+		return min(o.retryAfter(v.Position), v.Work().Wait)
+	case meaning.Spread:
+		return o.retryShed()
+	case meaning.KeepSlot:
 		return max(1, min(retryPaused, int(o.room.Limits().ActiveTTL/(3*time.Second))))
+	case meaning.Never:
+		return 0
+	default:
+		return int(retry)
 	}
-	return retryFull
 }
 
 // retryAfter returns the result of after for a Retry-After header: whole seconds, at least 1. It

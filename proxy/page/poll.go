@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"strconv"
 	"time"
 
@@ -30,32 +31,19 @@ func (o *Set) Poll(h *http1.Head, v *gate.Verdict) Answer {
 	case gate.Ambiguous:
 		return o.Hold(h, v, nil)
 	}
-	a := Answer{Status: 200, Kind: typeJSON, Tell: v, roomLines: roomLines{true, statusOf(v), o.shown(v.Position)}, reader: reader}
-	switch v.Outcome {
-	case gate.Full:
-		a.Status, a.RetryAfter = 503, retryFull
-	case gate.Failed:
-		a.Status, a.RetryAfter, a.position = 503, RetryFailed, 0
-	case gate.Shed:
-		a.Status, a.RetryAfter, a.position = 503, o.retryShed(), 0
-	case gate.Paused, gate.Closed, gate.Draining:
-		a.Status, a.RetryAfter, a.position = 503, o.retryShut(v), 0
-	case gate.Works:
-		a.position, a.RetryAfter = o.shown(max(1, v.Position)), min(o.retryAfter(v.Position), v.Work().Wait)
-	case gate.NoCookies:
-		a.RetryAfter = retryNoCookies
-	case gate.Limited:
-		a.Status, a.RetryAfter = 429, RetryFailed
-	case gate.Called:
-		a.position, a.RetryAfter = 0, o.retryAfter(1)
-	default:
-		a.RetryAfter = o.retryAfter(v.Position)
-		if o.name == "" || !gate.IsVersion2(target) {
-			a.position = o.shown(max(1, v.Position))
-		}
+	a := Answer{
+		Status: cmp.Or(v.Outcome.Meaning().Status, 200), RetryAfter: o.retryOf(v), Kind: typeJSON, Tell: v,
+		roomLines: roomLines{true, statusOf(v), o.shown(v.Position)}, reader: reader,
+	}
+	version2 := o.name != "" && gate.IsVersion2(target)
+	switch {
+	case a.Status == 503 || v.Outcome == gate.Called:
+		a.position = 0
+	case v.Outcome == gate.Works || !version2 && a.Status == 200 && v.Outcome != gate.NoCookies:
+		a.position = o.shown(max(1, v.Position))
 	}
 	body := make([]byte, 0, 512)
-	if o.name != "" && gate.IsVersion2(target) {
+	if version2 {
 		p := o.placeOf(v, a.RetryAfter)
 		body = o.appendPlace(body, &p, h)
 	} else {
@@ -70,7 +58,7 @@ func (o *Set) Poll(h *http1.Head, v *gate.Verdict) Answer {
 
 func appendVersion1(dst []byte, a *Answer, v *gate.Verdict) []byte {
 	status := a.status
-	if _, is := shuttings[v.Outcome]; is {
+	if v.Outcome.Meaning().ByMode {
 		status = "error" // there were no modes in version 1
 	}
 	dst = append(append(append(dst, `{"status":"`...), status...), '"')

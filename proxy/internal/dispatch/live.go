@@ -8,6 +8,7 @@ import (
 
 	"github.com/openwaitingroom/owr/proxy/gate"
 	"github.com/openwaitingroom/owr/proxy/http1"
+	"github.com/openwaitingroom/owr/proxy/internal/meaning"
 	"github.com/openwaitingroom/owr/proxy/page"
 	"github.com/openwaitingroom/owr/proxy/push"
 	"github.com/openwaitingroom/owr/queue"
@@ -20,7 +21,7 @@ type liveRoom struct {
 	name string
 
 	tallies []atomic.Pointer[roomTally] // by number; nil: it has counted nothing
-	polls   [pollAnswers]atomic.Int64
+	polls   [len(meaning.PollNames)]atomic.Int64
 }
 
 func (r *liveRoom) now() *Room { return r.d.plan.Load().named[r.name] }

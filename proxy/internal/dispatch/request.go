@@ -171,7 +171,7 @@ func (r *Request) Conclude(verdict gate.Verdict) Step {
 	r.Rec.Marked = v.Outcome == gate.Limited || v.Holding == gate.HoldsNew
 	switch {
 	case r.endpoint == poll:
-		room.live.polls[pollAnswerOf(v)].Add(1)
+		room.live.polls[v.Outcome.Meaning().Poll].Add(1)
 		return r.answer(room.Pages.Poll(h, v))
 	case r.endpoint == events:
 		if r.Answer = (page.Events{Set: room.Pages}).Open(h, v); r.Answer.Streams {

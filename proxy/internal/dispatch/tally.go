@@ -9,7 +9,7 @@ import (
 
 	"github.com/openwaitingroom/owr/internal/metric"
 	"github.com/openwaitingroom/owr/proxy/access"
-	"github.com/openwaitingroom/owr/proxy/gate"
+	"github.com/openwaitingroom/owr/proxy/internal/meaning"
 	"github.com/openwaitingroom/owr/proxy/origin"
 )
 
@@ -114,31 +114,6 @@ func (r *liveRoom) tally(n int) *roomTally {
 	}
 	p.CompareAndSwap(nil, new(roomTally))
 	return p.Load()
-}
-
-// A pollAnswer says what a visitor has heard that polls.
-type pollAnswer uint8
-
-const (
-	pollWaiting pollAnswer = iota
-	pollCalled
-	pollTooSoon
-	pollError
-	pollAnswers
-)
-
-var pollNames = [pollAnswers]string{"waiting", "called", "too_soon", "error"}
-
-func pollAnswerOf(v *gate.Verdict) pollAnswer {
-	switch v.Outcome {
-	case gate.LetIn, gate.Called:
-		return pollCalled
-	case gate.Waits, gate.Works, gate.Away, gate.Paused:
-		return pollWaiting
-	case gate.Limited:
-		return pollTooSoon
-	}
-	return pollError
 }
 
 // tallies are all of a server. They are its metrics of requests.
@@ -251,7 +226,7 @@ func (r *liveRoom) collect(count func(*prometheus.Desc, int64, ...string), out c
 		}
 	}
 	out <- firstByte.Metric(siteFirstDesc, r.name)
-	for answer, name := range pollNames {
+	for answer, name := range meaning.PollNames {
 		count(pollsDesc, r.polls[answer].Load(), r.name, name)
 	}
 }
