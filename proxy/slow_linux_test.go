@@ -61,7 +61,7 @@ func TestLoopEndsASlowHead(t *testing.T) {
 	t.Parallel()
 	room := roomtest.New(t, 10)
 	s := serve(t, room, newSite(t, nil).URL, func(c *Config) { c.Loops, c.HeaderTimeout = 1, 1500*time.Millisecond })
-	fresh, used := s.dial(), inLoop(t, room, s)
+	used, fresh := inLoop(t, room, s), s.dial()
 	begun := time.Now()
 	for _, w := range []*wire{fresh, used.wire} {
 		w.send("GET / HT")
