@@ -26,10 +26,10 @@ var (
 	Edge     = &Group{
 		Title: "Limiting abuse",
 		End: "Limits per visitor or address (IPv4, or an IPv6 /64) answer 429 and count in\n" +
-			"`owr_limited_total`.",
+			"`owr_limited_total`. See [abuse](abuse.md).",
 	}
 	Redis   = &Group{Title: "Redis mirror", Intro: "See [Redis keys](redis-keys.md)."}
-	Cluster = &Group{Title: "Cluster"}
+	Cluster = &Group{Title: "Cluster", Intro: "See [cluster](cluster.md)."}
 	Admin   = &Group{Title: "Admin API"}
 	Client  = &Group{Title: "The node to ask", Intro: "These are for commands such as `owr status`."}
 	Log     = &Group{Title: "Logging", Intro: "See [logs](logs.md)."}
@@ -39,9 +39,9 @@ var (
 var (
 	topicPages    = &Group{Title: "Waiting page", Intro: "See [pages](pages.md)."}
 	topicBypass   = &Group{Title: "Skipping the queue", Intro: "These are [rules](rules.md) of all rooms."}
-	topicHTTPS    = &Group{Title: "HTTPS"}
+	topicHTTPS    = &Group{Title: "HTTPS", Intro: "See [TLS](tls.md)."}
 	topicBalancer = &Group{Title: "Behind a load balancer"}
-	topicClients  = &Group{Title: "Cookies, frames and API clients", Intro: "See [HTTP](http.md)."}
+	topicClients  = &Group{Title: "Cookies, frames and API clients", Intro: "See [cookies](cookies.md) and [clients](clients.md)."}
 	topicRare     = &Group{Title: "Rarely changed"}
 
 	topics = []*Group{
