@@ -45,7 +45,11 @@ func measureArrivals(l *lab) ([]*figure, error) {
 	}
 	var ours, theirs, visits, theirVisits []sample
 	for round := range l.o.rounds + 1 {
-		a, _, err := l.sampleLoad(c.processes(), load{targets: c.publics(), conns: conns, duration: l.o.window, next: fresh(freshPerSecond * int(l.o.window/time.Second+1))}, 200)
+		cookies := freshPerSecond * int(l.o.window/time.Second+1)
+		a, r, err := l.sampleLoad(c.processes(), load{targets: c.publics(), conns: conns, duration: l.o.window, next: fresh(cookies)}, 200)
+		if err == nil && r.requests > cookies {
+			err = fmt.Errorf("%d requests with %d cookies, so some were polls: raise freshPerSecond", r.requests, cookies)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("owr: %w", err)
 		}
@@ -111,7 +115,7 @@ func measureArrivals(l *lab) ([]*figure, error) {
 const luaWaiting = 10_000
 
 // freshPerSecond is more than the number of arrivals that this machine can handle in a second.
-const freshPerSecond = 60_000
+const freshPerSecond = 100_000
 
 // wholeVisits simulates visits by browsers: a first request without a cookie, then the first poll
 // with the cookie from the answer.
