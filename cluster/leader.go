@@ -101,6 +101,9 @@ func (l *leadership) runTerm(ctx context.Context) error {
 		return err
 	}
 	takeOverLater := l.takeOver(ctx)
+	if n.cfg.alone() {
+		l.raiseLevel(ctx) // there is nobody to wait for, so a ready node has all features
+	}
 	n.fresh.Store(true)
 	n.leading.Store(term)
 	n.batcher.wake()
