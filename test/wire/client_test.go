@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -58,6 +59,11 @@ type answer struct {
 	header http.Header
 	body   string
 	closes bool // it says that the connection ends with it
+}
+
+// String keeps a failure to one line, also where the body is a whole page.
+func (a answer) String() string {
+	return fmt.Sprintf("%d %.120q, closes %v", a.status, a.body, a.closes)
 }
 
 func (c *client) answer(method string) (answer, error) {

@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
@@ -65,10 +66,7 @@ func goOrigin(t *testing.T) string {
 
 // nginxOrigin is nginx with the same files.
 func nginxOrigin(t *testing.T) string {
-	binary, err := exec.LookPath("nginx")
-	if err != nil {
-		t.Skip(err)
-	}
+	binary := testenv.Program(t, "nginx")
 	dir := t.TempDir()
 	for name, content := range map[string][]byte{"large.bin": large, "small.txt": []byte("small\n")} {
 		file := filepath.Join(dir, name)
@@ -194,10 +192,7 @@ func byGo(t *testing.T, url, cookie string, uploads bool) {
 // tool runs a program and returns what it says.
 func tool(t *testing.T, name string, args ...string) string {
 	t.Helper()
-	binary, err := exec.LookPath(name)
-	if err != nil {
-		t.Skip(err)
-	}
+	binary := testenv.Program(t, name)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*patience)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, binary, args...)

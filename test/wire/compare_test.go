@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
@@ -53,10 +54,7 @@ func TestCompare(t *testing.T) {
 		{"haproxy", "haproxy", haproxyConfig, func(file string) []string { return []string{"-q", "-f", file} }},
 	} {
 		t.Run(proxy.name, func(t *testing.T) {
-			binary, err := exec.LookPath(proxy.binary)
-			if err != nil {
-				t.Skip(err)
-			}
+			binary := testenv.Program(t, proxy.binary)
 			origin := newRecorder(t, nil, nil)
 			origin.lenient = true
 			port := harness.Port(t)

@@ -8,8 +8,10 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
+	"unsafe"
 )
 
 const (
@@ -268,13 +270,22 @@ func TestIdleConnectionsOfTheOrigin(t *testing.T) {
 	})
 }
 
-// reset ends a connection as a process that dies does.
+// reset ends a connection as a process that dies does. The peer has the reset when it returns.
+// Close alone does not promise that: while another test starts a process, the child holds a copy of
+// the socket, and the reset leaves with the last copy. A connect to AF_UNSPEC sends it at once.
 func reset(c net.Conn) {
 	if secure, ok := c.(interface{ NetConn() net.Conn }); ok {
 		c = secure.NetConn()
 	}
-	_ = c.(*net.TCPConn).SetLinger(0)
-	_ = c.Close()
+	tcp := c.(*net.TCPConn)
+	if raw, err := tcp.SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) {
+			var unspecified syscall.RawSockaddr
+			_, _, _ = syscall.Syscall(syscall.SYS_CONNECT, fd, uintptr(unsafe.Pointer(&unspecified)), unsafe.Sizeof(unspecified))
+		})
+	}
+	_ = tcp.SetLinger(0) // for systems other than Linux
+	_ = tcp.Close()
 }
 
 // A request reaches the origin twice only when that can do nothing twice: by a method that changes

@@ -4,7 +4,11 @@ import (
 	"os"
 	"testing"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
-func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }
+func TestMain(m *testing.M) {
+	testenv.Parallel(4)
+	os.Exit(harness.Main(m))
+}

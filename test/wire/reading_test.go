@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -17,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/route"
 	"github.com/openwaitingroom/owr/test/harness"
 )
@@ -160,10 +160,7 @@ func TestServersReadPaths(t *testing.T) {
 	paths := oddPaths(3000)
 	for _, r := range readers {
 		t.Run(r.name, func(t *testing.T) {
-			binary, err := exec.LookPath(r.binary)
-			if err != nil {
-				t.Skip(err)
-			}
+			binary := testenv.Program(t, r.binary)
 			dir := t.TempDir()
 			file := filepath.Join(dir, "server.conf")
 			fill := []string{"DIR", dir, "FILE", file}
