@@ -12,6 +12,7 @@ import (
 // A mode that operators set until a time ends then, on every node, and one node that has lost its
 // leader is no reason to wait.
 func TestAModeEndsAtItsTime(t *testing.T) {
+	t.Parallel()
 	c := withRooms(t, 3, limits(1))
 	leader := c.Leader()
 	n := c.Nodes[(leader+1)%3]
@@ -42,6 +43,7 @@ func TestAModeEndsAtItsTime(t *testing.T) {
 
 // A room is shut when no node reaches its site, and opens when one does again.
 func TestARoomWhoseSiteIsDown(t *testing.T) {
+	t.Parallel()
 	c := withRooms(t, 3, limits(1))
 	say := func(down ...bool) func(want bool) {
 		return func(want bool) {

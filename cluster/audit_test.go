@@ -16,6 +16,7 @@ import (
 // Operators at several nodes change the cluster. All nodes have the same records, also after
 // restarts from the log, from a snapshot and from what the leader sends.
 func TestAllNodesHaveTheSameRecords(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	c.StartAll()
 	clustertest.Eventually(t, "the level", func() error {
@@ -101,6 +102,7 @@ func isUnknown(err error) bool {
 
 // A rehearsal of a change of the members finds what the change would find, and changes nothing.
 func TestMembersAreRehearsed(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	c.StartAll()
 	ctx := t.Context()
@@ -116,6 +118,7 @@ func TestMembersAreRehearsed(t *testing.T) {
 // Below feature level 6 operators change everything as before, and leave no records: a node may go
 // back to a version that has none.
 func TestChangesBelowTheLevelOfRecords(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 1, limits(1))
 	c.Configs[0].FeatureLevel = 5
 	c.StartAll()

@@ -15,6 +15,7 @@ import (
 // A bit that the disk has turned in the middle of an entry is found when the node starts, not
 // applied.
 func TestAnEntryWithAWrongBitIsNamed(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 1, limits(1)).StartAll()
 	for i := range 3 {
 		clustertest.Submit(t, c.Nodes[0], queue.KindArrive, token(i))

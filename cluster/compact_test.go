@@ -11,6 +11,7 @@ import (
 )
 
 func TestCompactionDue(t *testing.T) {
+	t.Parallel()
 	const mb = 1 << 20
 	for name, c := range map[string]struct {
 		entries       uint64
@@ -32,6 +33,7 @@ func TestCompactionDue(t *testing.T) {
 
 // A node cuts its log down by itself.
 func TestNodeCompacts(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 1, limits(1))
 	c.Configs[0].Compaction = cluster.Compaction{Interval: 10 * time.Millisecond, Threshold: 5, Trailing: 1}
 	c.StartAll()

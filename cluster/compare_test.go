@@ -14,6 +14,7 @@ import (
 // A node with another entry than the others at one index has another table for good, and Raft does
 // not see it: index and term are equal.
 func TestANodeWhoseTableDiffersEnds(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1)).StartAll()
 	odd := (c.Leader() + 1) % 3
 	for i := range 5 {
@@ -44,6 +45,7 @@ func TestANodeWhoseTableDiffersEnds(t *testing.T) {
 
 // Where it is one against one nobody can say who is right.
 func TestOneTableAgainstAnotherGoesOn(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 2, limits(1)).StartAll()
 	for i := range 5 {
 		clustertest.Submit(t, c.Nodes[i%2], queue.KindArrive, token(i))

@@ -23,6 +23,7 @@ func of(slots int, text string, names ...string) cluster.DocumentChange {
 
 // Any node takes a document, and all have it afterwards; so has a node that was away.
 func TestConfigure(t *testing.T) {
+	t.Parallel()
 	c := withRooms(t, 3, limits(1))
 	leader := c.Leader()
 	follower, away := c.Nodes[(leader+1)%3], (leader+2)%3
@@ -96,6 +97,7 @@ func refusals(t *testing.T, nodes ...*cluster.Node) {
 
 // A document whose leader dies comes into force once, or the caller hears that it may not have.
 func TestConfigureWhileLeadersDie(t *testing.T) {
+	t.Parallel()
 	c := withRooms(t, 3, limits(1))
 	text := strings.Repeat("x", 200_000)
 	for round := range 3 {
@@ -124,6 +126,7 @@ func TestConfigureWhileLeadersDie(t *testing.T) {
 
 // As long as some node does not know documents, none is taken.
 func TestDocumentsWaitForTheLevel(t *testing.T) {
+	t.Parallel()
 	c := beforeRooms(t)
 	_, err := c.Nodes[0].Configure(t.Context(), of(1, "x"))
 	refused(t, err, "needs feature level 5")

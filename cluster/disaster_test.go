@@ -57,6 +57,7 @@ func archive(t *testing.T, n *cluster.Node) *cluster.Archive {
 }
 
 func TestBackupOfAnyNodeRestoresTheCluster(t *testing.T) {
+	t.Parallel()
 	c, tickets := crowded(t, 8)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
@@ -126,6 +127,7 @@ func TestBackupOfAnyNodeRestoresTheCluster(t *testing.T) {
 
 // The data on a node's disk may be long out of date, until it has heard of the leader.
 func TestNoBackupOfAnOutdatedTable(t *testing.T) {
+	t.Parallel()
 	c, _ := crowded(t, 3)
 	for i := range c.Nodes {
 		c.Stop(i)
@@ -171,6 +173,7 @@ func rescue(t *testing.T, cfg cluster.Config) *cluster.Survivor {
 }
 
 func TestOneOfThreeGoesOnAlone(t *testing.T) {
+	t.Parallel()
 	cfg, tickets := survivor(t)
 	s := rescue(t, cfg)
 	if len(s.Peers) != 1 || s.Peers[0].ID != "n3" || s.Peers[0].Address != cfg.Listen {
@@ -189,6 +192,7 @@ func TestOneOfThreeGoesOnAlone(t *testing.T) {
 // The two that were lost for good are not lost: with their old data they are a majority of the old
 // cluster, and know nothing of what the third has told visitors since.
 func TestTheLostTurnUpAfterARecovery(t *testing.T) {
+	t.Parallel()
 	c, tickets := crowded(t, 8)
 	for i := range c.Nodes {
 		c.Stop(i)
@@ -217,6 +221,7 @@ func TestTheLostTurnUpAfterARecovery(t *testing.T) {
 }
 
 func TestOneOfThreeBecomesThreeAgain(t *testing.T) {
+	t.Parallel()
 	cfg, tickets := survivor(t)
 	c := clustertest.New(t, 3, limits(2))
 	c.Configs[2].DataDir = cfg.DataDir
@@ -237,6 +242,7 @@ func TestOneOfThreeBecomesThreeAgain(t *testing.T) {
 }
 
 func TestOpenSurvivorChangesNothing(t *testing.T) {
+	t.Parallel()
 	cfg, _ := survivor(t)
 	s, err := cluster.OpenSurvivor(cfg)
 	if err != nil {
@@ -263,6 +269,7 @@ func TestOpenSurvivorChangesNothing(t *testing.T) {
 
 // Raft's own recovery passes over an entry that can not be read, and throws the log away.
 func TestRecoveryLosesNoEntryThatItCanNotRead(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 1, limits(1))
 	failed := make(chan error, 1)
 	c.Configs[0].OnFailure = func(err error) { failed <- err }

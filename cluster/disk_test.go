@@ -23,6 +23,7 @@ func failures(c *clustertest.Cluster, i int) <-chan error {
 // A leader whose disk hangs commits nothing and would lead on: its heartbeats need no disk. It
 // ends, and the others go on while it still hangs.
 func TestLeaderWhoseDiskHangs(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	var failed []<-chan error
 	var stalls []*cluster.Stall
@@ -57,6 +58,7 @@ func TestLeaderWhoseDiskHangs(t *testing.T) {
 // A node whose disk is nearly full does not lead as long as another one has room, and leads when
 // nobody has.
 func TestLeaderNeedsRoomOnItsDisk(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	var free [3]atomic.Uint64
 	for i := range c.Configs {
@@ -98,6 +100,7 @@ func TestLeaderNeedsRoomOnItsDisk(t *testing.T) {
 
 // A leader that took itself out of the cluster ends: its table would be out of date from then on.
 func TestRemovedLeaderEnds(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	var failed []<-chan error
 	for i := range c.Configs {

@@ -29,6 +29,21 @@ func (n *Node) RemoveSelf() error {
 	return n.raft.RemoveServer(raft.ServerID(n.self.ID), 0, 0).Error()
 }
 
+// SpreadTime is for how long Spread waits at most.
+const SpreadTime = spreadTime
+
+// Notified returns how many followers have taken a notice that the entry has committed.
+func (n *Node) Notified(index uint64) (followers int) {
+	now, cancel := context.WithCancel(context.Background())
+	cancel()
+	for _, to := range n.notices.everybody() {
+		if to.heard.wait(now, index) == nil {
+			followers++
+		}
+	}
+	return followers
+}
+
 // IsLeader reports what Raft says of itself.
 func (n *Node) IsLeader() bool { return n.raft.State() == raft.Leader }
 

@@ -14,6 +14,7 @@ import (
 // A command that an older voter could not read is refused, whichever node is asked, and comes into
 // force by itself with the feature level.
 func TestFirstHitsAndKeysWaitForTheLevel(t *testing.T) {
+	t.Parallel()
 	l := limits(1)
 	l.FirstHitTTL = 20 * time.Second
 	c := clustertest.New(t, 3, l)

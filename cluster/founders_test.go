@@ -32,6 +32,7 @@ func wipe(t *testing.T, c *clustertest.Cluster, i int) {
 // Two nodes of three are a majority, and do not begin a cluster: the third may have other peers.
 // Nor do they when they have lost a cluster's data, and the third one, which has it, is away.
 func TestAnAgreedClusterBeginsWithAllNodes(t *testing.T) {
+	t.Parallel()
 	c := agreed(t, 3)
 	c.Start(0)
 	c.Start(1)
@@ -60,6 +61,7 @@ func TestAnAgreedClusterBeginsWithAllNodes(t *testing.T) {
 // One node that has lost its data comes back by itself. The answer of the DNS by then is not what
 // the cluster has agreed on, and does not become it.
 func TestAWipedNodeOfAnAgreedCluster(t *testing.T) {
+	t.Parallel()
 	c := agreed(t, 3).StartAll()
 	clustertest.Submit(t, c.Nodes[0], queue.KindArrive, token(1))
 	told := clustertest.Submit(t, c.Nodes[0], queue.KindArrive, token(2))
@@ -80,6 +82,7 @@ func TestAWipedNodeOfAnAgreedCluster(t *testing.T) {
 // The DNS has told two nodes of one third node, and the two others of another one. Each list has a
 // majority that agrees on it, and neither may begin a cluster. The nodes end, to ask again.
 func TestTwoViewsAreNoCluster(t *testing.T) {
+	t.Parallel()
 	c := agreed(t, 4)
 	all := c.Configs[0].Peers
 	first, second := []cluster.Peer{all[0], all[1], all[2]}, []cluster.Peer{all[0], all[1], all[3]}
@@ -110,6 +113,7 @@ func TestTwoViewsAreNoCluster(t *testing.T) {
 // the third one is away. To each other the two look like the majority of a new cluster, but the
 // voters that joined know better.
 func TestFoundersThatForgotAGrownCluster(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	timing(c, func(t *cluster.Timing) { t.Stable = 200 * time.Millisecond })
 	c.StartAll()

@@ -14,6 +14,7 @@ import (
 // A visitor whose node cannot hand in what it sees keeps its slot and its presence for as long as
 // that node lives; and no longer than maxBarrier, since whoever waits has a right too.
 func TestLateTouchesAreWaitedFor(t *testing.T) {
+	t.Parallel()
 	l := limits(1)
 	l.ActiveTTL, l.QueueAbsent = time.Second, time.Second
 	c := clustertest.New(t, 3, l).StartAll()
@@ -65,6 +66,7 @@ func TestLateTouchesAreWaitedFor(t *testing.T) {
 
 // A node that the leader leaves out of a barrier is a member all the same.
 func TestABarrierLeavesTheMembersAlone(t *testing.T) {
+	t.Parallel()
 	l := limits(1)
 	l.ActiveTTL = time.Second
 	c := clustertest.New(t, 3, l).StartAll()

@@ -12,6 +12,7 @@ import (
 // From three nodes to five and back. Those that leave come back by themselves, with what the others
 // hold, and the founders stay.
 func TestNodesLeaveAndComeBack(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	timing(c, func(t *cluster.Timing) { t.Stable = 200 * time.Millisecond })
 	c.StartAll()
@@ -44,6 +45,7 @@ func TestNodesLeaveAndComeBack(t *testing.T) {
 
 // A voter whose departure would leave too few stays a member, with its directory.
 func TestALeavingVoterDoesNotTakeTheMajorityAway(t *testing.T) {
+	t.Parallel()
 	c := clustertest.Growing(t, clustertest.New(t, 1, limits(1)))
 	timing(c, func(t *cluster.Timing) { t.Stable = 200 * time.Millisecond })
 	c.StartAll()

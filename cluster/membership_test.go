@@ -95,6 +95,7 @@ func removed(t *testing.T, ended chan error) {
 // A node that joins is sent everything, votes once it has kept up, and finds its way back without
 // anybody's help.
 func TestANodeJoinsAndVotes(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	timing(c, func(t *cluster.Timing) { t.Stable = 200 * time.Millisecond })
 	c.StartAll()
@@ -126,6 +127,7 @@ func TestANodeJoinsAndVotes(t *testing.T) {
 }
 
 func TestAJoinedNodeVotesWhenItIsToldTo(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1)).StartAll() // Stable is 10 s
 	c.Start(c.Joiner(0, false))
 	c.WaitReady()
@@ -150,6 +152,7 @@ func TestAJoinedNodeVotesWhenItIsToldTo(t *testing.T) {
 }
 
 func TestARemovalThatLosesTheMajorityIsRefused(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	ended := failure(c, 0, 1, 2)
 	c.StartAll()
@@ -181,24 +184,24 @@ func TestARemovalThatLosesTheMajorityIsRefused(t *testing.T) {
 }
 
 func TestTheLeaderIsRemoved(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	ended := failure(c, 0, 1, 2)
 	c.StartAll()
 	old := c.Leader()
-	begun := time.Now()
+	term := c.Nodes[old].Status().Term
 	if err := c.Nodes[old].Remove(long(t), c.Configs[old].NodeID); err != nil {
 		t.Fatal(err)
 	}
-	took := time.Since(begun)
+	if c.Nodes[old].Status().Term == term {
+		t.Error("it was removed in its own term: leadership was not handed over first")
+	}
 	removed(t, ended)
 	c.Stop(old)
 	now := c.Leader()
 	clustertest.Submit(t, c.Nodes[now], queue.KindArrive, token(1))
 	if voters, _ := members(t, c.Nodes[now]); len(voters) != 2 {
 		t.Errorf("the voters are %v", voters)
-	}
-	if took > 5*time.Second {
-		t.Errorf("it took %v: leadership was not handed over first", took)
 	}
 
 	c.Start(old) // whoever starts it again is told the same
@@ -209,6 +212,7 @@ func TestTheLeaderIsRemoved(t *testing.T) {
 // Two nodes are left of one, so nothing is lost when the last but one goes; the last one can not be
 // removed.
 func TestOneNodeGrowsAndShrinks(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 1, limits(1)).StartAll()
 	for i := range 5 {
 		clustertest.Submit(t, c.Nodes[0], queue.KindArrive, token(i))
@@ -242,6 +246,7 @@ func TestOneNodeGrowsAndShrinks(t *testing.T) {
 
 // The leader first looks at the news of the node that joins.
 func TestNewcomersAreChecked(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1)).StartAll()
 	other := clustertest.New(t, 1, limits(1))
 	other.Configs[0].NodeID = "m1"
@@ -278,6 +283,7 @@ func TestNewcomersAreChecked(t *testing.T) {
 
 // An edge node does all that any node does, except vote.
 func TestAnEdgeServesAndNeverVotes(t *testing.T) {
+	t.Parallel()
 	l := limits(1)
 	l.ActiveTTL = 600 * time.Millisecond
 	c := clustertest.New(t, 3, l)
@@ -321,6 +327,7 @@ func TestAnEdgeServesAndNeverVotes(t *testing.T) {
 }
 
 func TestADeadNonVoterIsForgotten(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	timing(c, func(t *cluster.Timing) { t.Forget = 1500 * time.Millisecond })
 	c.StartAll()
@@ -344,6 +351,7 @@ func TestADeadNonVoterIsForgotten(t *testing.T) {
 // Acknowledgements of edges are no commits: a leader that reaches four edges and no voter
 // acknowledges nothing.
 func TestEdgesDoNotCountInAPartition(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(2))
 	links := c.Links()
 	timing(c, func(t *cluster.Timing) { t.Stable = 100 * time.Millisecond })
@@ -433,6 +441,7 @@ func (l *lines) holds(words ...string) bool {
 // Two clusters that were formed apart and are then pointed at one another stay two: a node of the
 // one that takes the place of a node of the other is spoken to by nobody.
 func TestTwoClustersDoNotMerge(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	var log, foreignLog lines
 	for i := range c.Configs {

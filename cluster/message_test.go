@@ -13,6 +13,7 @@ import (
 // The message for all rooms is on every node, in rooms that are made later, and after a restart of
 // all nodes. The message of a room goes before it.
 func TestAMessageForAllRooms(t *testing.T) {
+	t.Parallel()
 	c := withRooms(t, 3, limits(1))
 	say := func(room queue.RoomID, m queue.Message) {
 		t.Helper()

@@ -11,6 +11,7 @@ import (
 
 // Two nodes whose data directories were swapped would each vote by what the other one had promised.
 func TestANodeDoesNotStartInAnothersDirectory(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1)).StartAll()
 	c.Stop(0)
 	c.Stop(1)
@@ -29,6 +30,7 @@ func TestANodeDoesNotStartInAnothersDirectory(t *testing.T) {
 
 // A start that is refused leaves no name in the directory.
 func TestARefusedStartClaimsNothing(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1)).StartAll()
 	c.Stop(0)
 	if err := cluster.Disown(c.Configs[0].DataDir); err != nil {
@@ -48,6 +50,7 @@ func TestARefusedStartClaimsNothing(t *testing.T) {
 
 // The name of a node alone is often that of its container, and another one after each upgrade.
 func TestANodeAloneMayBeRenamed(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 1, limits(1)).StartAll()
 	told := clustertest.Submit(t, c.Nodes[0], queue.KindArrive, token(0))
 	for _, name := range []string{"another", "n1", "third"} {

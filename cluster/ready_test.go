@@ -12,6 +12,7 @@ import (
 // A node that is back after a long cut is in reach of the leader at once; visitors are sent to it
 // when it has caught up.
 func TestANodeFarBehindIsNotReady(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1)).StartAll()
 	follower := c.Nodes[(c.Leader()+1)%3]
 	for _, lacks := range []uint64{1001, 1000} {
@@ -23,6 +24,7 @@ func TestANodeFarBehindIsNotReady(t *testing.T) {
 }
 
 func TestMetricsOfTheDisk(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 1, limits(1)).StartAll()
 	n := c.Nodes[0]
 	clustertest.Submit(t, n, queue.KindArrive, token(0))

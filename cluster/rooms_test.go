@@ -50,6 +50,7 @@ var rooms = []queue.RoomID{queue.DefaultRoom, 3, 7}
 // In every room a slot ends, and goes to the next in line; a sign of life counts in the room where
 // it was seen.
 func TestEveryRoomExpiresAndPromotes(t *testing.T) {
+	t.Parallel()
 	l := limits(1)
 	l.ActiveTTL, l.QueueAbsent = time.Second, time.Minute
 	c := withRooms(t, 3, l)
@@ -84,6 +85,7 @@ func TestEveryRoomExpiresAndPromotes(t *testing.T) {
 
 // The time without a leader is taken out of everybody's account, in every room (I4).
 func TestATermResumesEveryRoom(t *testing.T) {
+	t.Parallel()
 	c := withRooms(t, 1, limits(1))
 	before := map[queue.RoomID]int64{}
 	for _, id := range rooms {
@@ -105,6 +107,7 @@ func TestATermResumesEveryRoom(t *testing.T) {
 
 // A limit belongs to its room, and a new room begins with the limits of the nodes' settings.
 func TestLimitsOfRooms(t *testing.T) {
+	t.Parallel()
 	c := withRooms(t, 3, limits(2))
 	follower := c.Nodes[(c.Leader()+1)%3]
 	change := queue.LimitsChange{Set: queue.SetOf(queue.SettingMaxActive), Values: queue.Limits{MaxActive: 5}}
@@ -135,6 +138,7 @@ func beforeRooms(t *testing.T) *clustertest.Cluster {
 
 // A command that some node could not read is not written.
 func TestOtherRoomsWaitForTheLevel(t *testing.T) {
+	t.Parallel()
 	c := beforeRooms(t)
 	r := c.Nodes[0].Room(7)
 	var refused *cluster.RefusedError

@@ -14,6 +14,7 @@ import (
 // tokens. In each of them the cap holds on every replica (I1), a place is kept (I3), and somebody
 // gets in; in the end the nodes agree on all of them (I7).
 func TestRoomsUnderHarm(t *testing.T) {
+	t.Parallel()
 	l := limits(2)
 	l.ActiveTTL, l.ClaimTTL = 600*time.Millisecond, 600*time.Millisecond
 	c := clustertest.New(t, 3, l)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/queue"
 )
 
@@ -27,7 +28,7 @@ import (
 // Time is that of a synctest bubble; each node has a clock of its own that runs a little fast or
 // slow.
 var (
-	simSeeds = flag.Int("sim-seeds", 300, "how many seeds are simulated")
+	simSeeds = flag.Int("sim-seeds", testenv.Size(20, 300), "how many seeds are simulated")
 	simSeed  = flag.Uint64("sim-seed", 0, "the only seed; 0: as many as -sim-seeds says")
 	simLog   = flag.Bool("sim-log", false, "tell what happens")
 	simDrift = flag.Float64("sim-drift", 1e-3, "how much faster or slower than the time the fastest and the slowest clock are")

@@ -39,6 +39,7 @@ func inOrder(t *testing.T, n *cluster.Node, waiting int) {
 // The first visitor of a new cluster finds the line of the old room, although it asks as soon as
 // there is a leader. A restart takes nobody over, whatever the other room has by then.
 func TestANewClusterTakesOverOnce(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(2))
 	const waiting = 7000
 	asked := atomic.Int32{}
@@ -72,6 +73,7 @@ func TestANewClusterTakesOverOnce(t *testing.T) {
 // Until the last voter of a new cluster is up, the feature level is too low for an import. The room
 // opens without it after a while, and the old line follows behind those who have come.
 func TestATakeoverWaitsForTheLastVoter(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(0))
 	jobs := atomic.Bool{}
 	for i := range c.Configs {
@@ -103,6 +105,7 @@ func TestATakeoverWaitsForTheLastVoter(t *testing.T) {
 // An import through any node survives the death of the leader: nobody is there twice, and the order
 // is kept.
 func TestAnImportOutlivesItsLeader(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(0)).StartAll()
 	clustertest.Eventually(t, "the feature level", func() error {
 		if level := c.Nodes[0].Status().FeatureLevel; level < cluster.FeatureLevel {

@@ -14,6 +14,7 @@ import (
 // before it has applied its own log would find no last entry, and not know for how long nobody had
 // led.
 func TestATermBeginsWithWhatEarlierOnesCommitted(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 1, limits(1)).StartAll()
 	clustertest.Submit(t, c.Nodes[0], queue.KindArrive, token(1))
 	before := c.Nodes[0].Room(queue.DefaultRoom).Lookup(token(1)).Seen
@@ -45,6 +46,7 @@ func TestATermBeginsWithWhatEarlierOnesCommitted(t *testing.T) {
 // The data on a node's own disk may be long out of date, so it knows nobody until its table is
 // as new as the leader's.
 func TestANodeThatComesBackKnowsNobodyUntilItIsFresh(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	for i := range c.Configs {
 		c.Configs[i].Compaction = cluster.Compaction{Threshold: 1, Trailing: 1}

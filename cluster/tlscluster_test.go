@@ -45,6 +45,7 @@ func arrive(t *testing.T, n *cluster.Node, visitor int) {
 // Three nodes with certificates are one room, without their leader too; a fourth that has one
 // joins, and one of another authority does not.
 func TestClusterWithTLS(t *testing.T) {
+	t.Parallel()
 	a := clustertest.NewAuthority(t)
 	c := clustertest.New(t, 3, limits(100)).Secure(a)
 	registry := prometheus.NewRegistry()
@@ -96,6 +97,7 @@ func mustRead(t *testing.T, path string) []byte {
 
 // In frames too a node speaks for itself alone, and only members have the leader do something.
 func TestNobodyAsksForAnotherNode(t *testing.T) {
+	t.Parallel()
 	a := clustertest.NewAuthority(t)
 	c := clustertest.New(t, 3, limits(100)).Secure(a).StartAll()
 	leader := c.Leader()
@@ -126,6 +128,7 @@ func TestNobodyAsksForAnotherNode(t *testing.T) {
 
 // A node does not start with what the others would refuse.
 func TestANodeDoesNotStartWithAnothersCertificate(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	c.Configs[0].TLS = clustertest.Papers(t, clustertest.NewAuthority(t), "n2")
 	if n, err := cluster.Open(c.Configs[0]); err == nil || !strings.Contains(err.Error(), "n2") {
@@ -139,6 +142,7 @@ func TestANodeDoesNotStartWithAnothersCertificate(t *testing.T) {
 // Certificates and their authority are replaced while visitors come in, and every link is made anew
 // after each step. Nothing is lost, and at the end the old authority counts for nothing.
 func TestRotationUnderLoad(t *testing.T) {
+	t.Parallel()
 	before, after := clustertest.NewAuthority(t), clustertest.NewAuthority(t)
 	c := clustertest.New(t, 3, limits(1_000_000)).Secure(before)
 	for i := range c.Configs {
@@ -229,6 +233,7 @@ func TestRotationUnderLoad(t *testing.T) {
 
 // A running cluster changes over to TLS node by node; at any time it takes visitors.
 func TestClusterChangesOverToTLS(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1000)).Patient().StartAll()
 	a := clustertest.NewAuthority(t)
 	next := everyNode(t, c, 1)
@@ -251,6 +256,7 @@ func TestClusterChangesOverToTLS(t *testing.T) {
 // 5,000 connections that say nothing change nothing for the nodes: no election, and a node that has
 // to make all its connections anew does (K05).
 func TestIdleConnectionsDoNotDisturbTheNodes(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1000)).Secure(clustertest.NewAuthority(t))
 	for i := range c.Configs { // elections because of a busy machine would be told from those because of the flood by nothing
 		c.Configs[i].Timing.Heartbeat, c.Configs[i].Timing.Lease, c.Configs[i].Timing.RPC = 2*time.Second, 1500*time.Millisecond, 5*time.Second

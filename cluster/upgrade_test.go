@@ -11,6 +11,7 @@ import (
 )
 
 func TestLevelRisesWhenAllVotersKnowIt(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	c.Configs[2].FeatureLevel = 1
 	c.StartAll()
@@ -58,6 +59,7 @@ func TestLevelRisesWhenAllVotersKnowIt(t *testing.T) {
 // A node on a directory that a newer version has written ends with the version to run, and does not
 // call it damaged.
 func TestDirectoryOfANewerVersionIsRefused(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 1, limits(1))
 	c.Configs[0].Version = "v9.9.9"
 	c.StartAll()

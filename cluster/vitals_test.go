@@ -9,6 +9,7 @@ import (
 )
 
 func TestMembersSayHowTheyAre(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1))
 	for i := range c.Configs {
 		c.Configs[i].Vitals = func() []byte { return []byte("vitals of " + c.Configs[i].NodeID) }

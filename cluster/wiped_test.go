@@ -30,6 +30,7 @@ func nobodyLeads(t *testing.T, c *clustertest.Cluster, watch time.Duration) {
 // what was told to visitors. They must not elect one of them. With the third one back all of it is
 // there, and the wiped one votes again.
 func TestWipedVoterDoesNotVote(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, limits(1)).StartAll()
 	leader := c.Leader()
 	stale, wiped := (leader+1)%3, (leader+2)%3
@@ -74,6 +75,7 @@ func TestWipedVoterDoesNotVote(t *testing.T) {
 // A node that lost its directory while the others work comes back by itself, by entries or by a
 // snapshot.
 func TestWipedNodeRejoins(t *testing.T) {
+	t.Parallel()
 	for _, cut := range []bool{false, true} {
 		t.Run(fmt.Sprintf("log cut %v", cut), func(t *testing.T) {
 			c := clustertest.New(t, 3, limits(1))
@@ -110,6 +112,7 @@ func TestWipedNodeRejoins(t *testing.T) {
 // Of two nodes neither can lead without the other, so a wiped one has to vote; the other one holds
 // all there is.
 func TestWipedNodeOfTwo(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 2, limits(1)).StartAll()
 	for i := range 5 {
 		clustertest.Submit(t, c.Nodes[i%2], queue.KindArrive, token(i))
@@ -130,6 +133,7 @@ func TestWipedNodeOfTwo(t *testing.T) {
 // A new cluster forms by itself whatever the order, with two of three, and takes the third in when
 // it comes.
 func TestNewClusterFormsInAnyOrder(t *testing.T) {
+	t.Parallel()
 	for _, order := range [][3]int{{0, 1, 2}, {2, 1, 0}, {1, 2, 0}} {
 		c := clustertest.New(t, 3, limits(1))
 		c.Start(order[0])
@@ -156,6 +160,7 @@ func TestNewClusterFormsInAnyOrder(t *testing.T) {
 // The same of a voter that came by joining: it knows no voters, and asks to be taken in again. It
 // is not, as long as it counts as a voter.
 func TestWipedVoterThatJoinedDoesNotVote(t *testing.T) {
+	t.Parallel()
 	c := clustertest.Growing(t, clustertest.New(t, 1, limits(1)))
 	timing(c, func(tm *cluster.Timing) { tm.Stable = 100 * time.Millisecond })
 	c.StartAll()

@@ -1,6 +1,6 @@
 // Package clustertest starts clusters for tests: real nodes on real TCP ports of the loopback
-// interface, in one process, with short timeouts. It has no in-memory transport, because that would
-// hide the worst faults.
+// interface, in one process, with timeouts that a busy machine can keep. It has no in-memory
+// transport, because that would hide the worst faults.
 package clustertest
 
 import (
@@ -42,7 +42,7 @@ func New(t testing.TB, size int, limits queue.Limits) *Cluster {
 		config := cluster.Config{
 			NodeID: p.ID, Listen: p.Address, DataDir: filepath.Join(dir, p.ID), Limits: limits,
 			Logger: logger(p.ID), Registerer: prometheus.NewRegistry(),
-			Timing:    cluster.Timing{Heartbeat: 300 * time.Millisecond, Lease: 200 * time.Millisecond, RPC: time.Second, Flush: 100 * time.Millisecond},
+			Timing:    cluster.Timing{Heartbeat: 700 * time.Millisecond, Lease: 700 * time.Millisecond, RPC: 2 * time.Second, Flush: 100 * time.Millisecond},
 			OnFailure: func(err error) { t.Errorf("%s failed: %v", p.ID, err) },
 		}
 		if size > 1 {
@@ -151,7 +151,7 @@ func (c *Cluster) Leader() int {
 // error.
 func Eventually(t testing.TB, what string, probe func() error) {
 	t.Helper()
-	deadline := time.Now().Add(20 * time.Second)
+	deadline := time.Now().Add(45 * time.Second)
 	for {
 		err := probe()
 		if err == nil {

@@ -17,7 +17,8 @@ var given struct {
 // TCP returns a port of 127.0.0.1 that no process listens on and that this process has not returned
 // before. It is below the range from which systems take ports for outgoing connections and for
 // listeners on any port. So no such connection or listener can take the port while its owner
-// restarts. Any number of callers.
+// restarts. Until the test ends, a UDP socket with the same number reserves the port against the
+// tests of other packages. Any number of callers.
 func TCP(t testing.TB) int {
 	t.Helper()
 	given.Lock()
@@ -30,6 +31,11 @@ func TCP(t testing.TB) int {
 		if given.ports[port] {
 			continue
 		}
+		reserved, err := net.ListenPacket("udp", address(port))
+		if err != nil {
+			continue
+		}
+		t.Cleanup(func() { _ = reserved.Close() })
 		l, err := net.Listen("tcp", address(port))
 		if err != nil {
 			continue
