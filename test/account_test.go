@@ -14,6 +14,7 @@ import (
 // TestDocumentedRedisAccountIsEnough paints with the account of docs/redis-keys.md, which may do no
 // more than it says.
 func TestDocumentedRedisAccountIsEnough(t *testing.T) {
+	t.Parallel()
 	text, err := os.ReadFile("../docs/redis-keys.md")
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 // that the others know, and nobody new (I5). When the others are back, those in line come first
 // (I2).
 func TestNodeAlone(t *testing.T) {
+	t.Parallel()
 	const ttl = 3 * time.Second
 	w := harness.NewWorld(t, 3, harness.Settings{"WR_ACTIVE_TTL": "3"})
 	inside, waiting := w.LineUp(5)

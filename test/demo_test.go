@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -76,6 +77,7 @@ func (d *demo) says(text string) {
 
 // TestDemo is the README's first command: a whole cluster with nothing around it.
 func TestDemo(t *testing.T) {
+	t.Parallel()
 	demo := startDemo(t, "--port", strconv.Itoa(harness.Port(t)), "--max-active", "1")
 	nodes := demo.nodes
 	first, second := harness.NewBrowser(t, nil), harness.NewBrowser(t, nil)
@@ -96,6 +98,11 @@ func TestDemo(t *testing.T) {
 
 // However the demo ends, no node is left; where it can, it takes their data with it.
 func TestNoNodeOutlivesTheDemo(t *testing.T) {
+	t.Parallel()
+	// Under nohup a child inherits that SIGHUP is ignored. It does not inherit a handler.
+	if signal.Ignored(syscall.SIGHUP) {
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
+	}
 	for _, c := range []struct {
 		name   string
 		before func(*demo) // something that stands in the way
@@ -117,9 +124,8 @@ func TestNoNodeOutlivesTheDemo(t *testing.T) {
 		}, syscall.SIGINT, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			dir := t.TempDir()
-			t.Setenv("TMPDIR", dir)
 			d := startDemo(t, "--port", strconv.Itoa(harness.Port(t)))
+			dir := d.Dir()
 			if made, _ := filepath.Glob(filepath.Join(dir, "owr-demo-*")); len(made) != 1 {
 				t.Fatalf("its data is elsewhere: %q", made)
 			}
@@ -163,6 +169,7 @@ func (d *demo) silentVisitor() {
 
 // The printed line ends a node, the demo says what that means, and those inside stay there.
 func TestTheDemoGoesOnWithoutANode(t *testing.T) {
+	t.Parallel()
 	for _, crash := range []string{"", "-9 "} {
 		t.Run("kill "+crash, func(t *testing.T) {
 			d := startDemo(t, "--port", strconv.Itoa(harness.Port(t)))
@@ -175,7 +182,7 @@ func TestTheDemoGoesOnWithoutANode(t *testing.T) {
 				if line == "" {
 					t.Fatalf("no line that kills %s in\n%s", d.nodes[i].ID, d.Log())
 				}
-				if out, err := exec.Command("sh", "-c", strings.Replace(line, "kill ", "kill "+crash, 1)).CombinedOutput(); err != nil {
+				if out, err := exec.Command("/bin/sh", "-c", strings.Replace(line, "kill ", "kill "+crash, 1)).CombinedOutput(); err != nil {
 					t.Fatalf("%s: %v %s", line, err, out)
 				}
 				d.says(fmt.Sprintf("node %s, pid %d, is gone", d.nodes[i].ID, d.pids[i]))
@@ -205,6 +212,7 @@ func TestTheDemoGoesOnWithoutANode(t *testing.T) {
 // A port that is taken moves to the next free one, which is printed, for whichever address it is
 // taken.
 func TestTheDemoStepsOverPortsThatAreTaken(t *testing.T) {
+	t.Parallel()
 	for _, host := range []string{"127.0.0.1", "::1"} {
 		t.Run(host, func(t *testing.T) {
 			port := harness.Port(t)

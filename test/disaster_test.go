@@ -15,6 +15,7 @@ import (
 // starts three new ones from it. Every cookie says that its visitor was told something by the old
 // cluster, after the backup too.
 func TestEverythingIsLostButABackup(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 5, nil)
 	watch := w.Watch()
 	inside, waiting := w.LineUp(12)
@@ -34,6 +35,7 @@ func TestEverythingIsLostButABackup(t *testing.T) {
 // TestTwoOfThreeAreLost goes on with the third alone, and later makes three of it, as
 // docs/operations.md says.
 func TestTwoOfThreeAreLost(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 5, nil)
 	watch := w.Watch()
 	inside, waiting := w.LineUp(12)

@@ -87,6 +87,7 @@ func within(rooms []string, from, to int) bool {
 // all of them. Each answer is that of the room in which the document in force at that node has the
 // path.
 func TestRequestsFollowTheDocument(t *testing.T) {
+	t.Parallel()
 	c := harness.NewCluster(t, 3, harness.NewOrigin(t).URL, harness.Settings{"WR_MAX_ACTIVE": "0"})
 	c.Start()
 	harness.WaitFor(t, "the first document is taken", 20*time.Second, func() bool { return putDocument(c.Nodes[0], documentOf(1, 0)) == http.StatusOK })
@@ -145,6 +146,7 @@ func TestRequestsFollowTheDocument(t *testing.T) {
 // TestLeaderDiesWithADocument kills the leader while it commits a document of several parts. All
 // nodes then go by the same document: the new one if anybody was told so, otherwise one of the two.
 func TestLeaderDiesWithADocument(t *testing.T) {
+	t.Parallel()
 	c := harness.NewCluster(t, 3, harness.NewOrigin(t).URL, harness.Settings{"WR_MAX_ACTIVE": "0"})
 	c.Start()
 	harness.WaitFor(t, "the first document is taken", 20*time.Second, func() bool { return putDocument(c.Nodes[0], documentOf(1, 0)) == http.StatusOK })

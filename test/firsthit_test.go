@@ -15,6 +15,7 @@ import (
 // Those who wait have the slots as soon as first_hit_ttl is over, and a client that brings its
 // cookie after all is at the head of the line.
 func TestSlotsOfClientsWithoutCookies(t *testing.T) {
+	t.Parallel()
 	const slots, flood, wait = 100, 1000, 30
 	w := harness.NewWorld(t, slots, harness.Settings{"WR_FIRST_HIT_TTL": "3"})
 	room := func() harness.Status {

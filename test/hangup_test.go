@@ -15,6 +15,7 @@ import (
 // TestClientsHangUp cuts connections in every phase of a request. The node must give back what they
 // held, and those who stay must not notice.
 func TestClientsHangUp(t *testing.T) {
+	t.Parallel()
 	// A process that does not notice that its client has gone ends with these times.
 	w := harness.NewWorld(t, 5, harness.Settings{"WR_BACKEND_TIMEOUT": "3", "WR_STALL_TIMEOUT": "3", "WR_HEADER_TIMEOUT": "3"})
 	watch := w.Watch()

@@ -12,6 +12,7 @@ import (
 // nodes: nobody loses a place or a slot, and everybody gets a cookie under the new key. With the
 // old ones removed, only who is in the table is still known by an old cookie.
 func TestKeysAreRotatedUnderLoad(t *testing.T) {
+	t.Parallel()
 	const slots, wait = 4, 12
 	w := harness.NewWorld(t, slots, nil)
 	level := func() bool {

@@ -11,7 +11,8 @@ import (
 // TestLostAnswersOfPollsCostNoPlace: the answers that tell a visitor to come in are lost, and it
 // looks away. Its slot goes to the next one when active_ttl is over, and it has its place again.
 func TestLostAnswersOfPollsCostNoPlace(t *testing.T) {
-	w := harness.NewWorld(t, 1, harness.Settings{"WR_ACTIVE_TTL": "1"})
+	t.Parallel()
+	w := harness.NewWorld(t, 1, harness.Settings{"WR_ACTIVE_TTL": "4"})
 	for _, n := range w.Nodes {
 		harness.WaitFor(t, "the newest feature level", again, func() bool {
 			s, err := n.Status()
@@ -24,15 +25,18 @@ func TestLostAnswersOfPollsCostNoPlace(t *testing.T) {
 	}
 	unlucky, next, third, last := waiting[0], waiting[1], waiting[2], waiting[3]
 	// The visitor inside asks for nothing more, so its slot comes free.
-	harness.WaitFor(t, "it is the first one's turn", again, func() bool { return unlucky.Check(w.Nodes[0]).Outcome == harness.LetIn })
-	begun := time.Now()
+	var begun time.Time
+	harness.WaitFor(t, "it is the first one's turn", again, func() bool {
+		begun = time.Now()
+		return unlucky.Check(w.Nodes[0]).Outcome == harness.LetIn
+	})
 	for _, n := range w.Nodes {
 		// The others hear of it with the next entry; what their answers say is lost too.
 		harness.WaitFor(t, "every node would let it in", again, func() bool { return unlucky.Check(n).Outcome == harness.LetIn })
 	}
 	harness.WaitFor(t, "the next one is let in", again, func() bool { return next.Enter(w.Nodes[1]).Outcome == harness.Inside })
-	if took := time.Since(begun); took < time.Second {
-		t.Errorf("the slot was taken away after %v, active_ttl is 1s (I4)", took)
+	if took := time.Since(begun); took < 4*time.Second {
+		t.Errorf("the slot was taken away after %v, active_ttl is 4s (I4)", took)
 	}
 	for _, n := range w.Nodes {
 		if e := unlucky.Check(n); e.Outcome != harness.Waiting || e.Position != 1 {

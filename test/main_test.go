@@ -8,10 +8,14 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
-func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }
+func TestMain(m *testing.M) {
+	testenv.Parallel(6)
+	os.Exit(harness.Main(m))
+}
 
 // audit ends a test: the crowd stops where it is, and everything is compared.
 func audit(w *harness.World, watch *harness.Watch, crowd *harness.Crowd, others ...*harness.Browser) {

@@ -12,6 +12,7 @@ import (
 // From three nodes to five and back, as a supervisor does it that gives each of them the same
 // environment. Those that WR_PEERS does not name join through it, and leave when they are stopped.
 func TestNodesComeAndGo(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 2, nil)
 	_, waiting := w.LineUp(3)
 	members := func() string {

@@ -12,6 +12,7 @@ import (
 const again = 15 * time.Second
 
 func TestLeaderIsKilled(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 5, nil)
 	watch := w.Watch()
 	inside, waiting := w.LineUp(8)
@@ -38,6 +39,7 @@ func TestLeaderIsKilled(t *testing.T) {
 }
 
 func TestFollowerIsKilled(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 5, nil)
 	watch := w.Watch()
 	crowd := w.NewCrowd(20, 300*time.Millisecond, 3)
@@ -52,6 +54,7 @@ func TestFollowerIsKilled(t *testing.T) {
 }
 
 func TestAllAreKilledAtOnce(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 3, nil)
 	watch := w.Watch()
 	inside, waiting := w.LineUp(12)
@@ -78,6 +81,7 @@ func TestAllAreKilledAtOnce(t *testing.T) {
 // TestNodesAreRestartedInTurn is an upgrade: each node ends in good order and comes back, and a
 // visitor on the other two notices nothing.
 func TestNodesAreRestartedInTurn(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 5, nil)
 	watch := w.Watch()
 	inside, waiting := w.LineUp(8)

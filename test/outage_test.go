@@ -12,6 +12,7 @@ import (
 // The one that is left lets in those who wait, in their order, and newcomers behind them, one a
 // second. With the others back the limit is exact again, and everybody has the place it had.
 func TestNoQuorumAdmitsOnRealNodes(t *testing.T) {
+	t.Parallel()
 	const slots, line, late = 3, 4, 3
 	const pace = time.Second
 	w := harness.NewWorld(t, slots, harness.Settings{"WR_NO_QUORUM": "admit", "WR_NO_QUORUM_PER_MINUTE": "60"})

@@ -17,6 +17,7 @@ import (
 // TestOneCookieInManyPollsHasOneTicket: a visitor without a place asks for one a hundred times at
 // once, on all nodes. It has one place, and when its turn comes one slot.
 func TestOneCookieInManyPollsHasOneTicket(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 2, nil)
 	watch := w.Watch()
 	inside, _ := w.LineUp(2)
@@ -50,6 +51,7 @@ func TestOneCookieInManyPollsHasOneTicket(t *testing.T) {
 // TestOneCookieOnManyConnectionsHoldsOneSlot: a visitor inside asks for fifty pages at once, on all
 // nodes.
 func TestOneCookieOnManyConnectionsHoldsOneSlot(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 3, nil)
 	watch := w.Watch()
 	inside, _ := w.LineUp(1)

@@ -18,6 +18,7 @@ var unanswered = []string{"redis_", "owr_tls_reload_failures_total", "owr_origin
 // TestPrometheus has a real Prometheus scrape three nodes under visitors. Every question of the
 // dashboards has an answer. Then two nodes die, and the alert for that fires.
 func TestPrometheus(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 5, nil)
 	p := harness.NewPrometheus(t, w.Cluster, "../deploy/prometheus/alerts.yaml", "../deploy/prometheus/recording.yaml")
 	crowd := w.NewCrowd(10, 300*time.Millisecond, 7)

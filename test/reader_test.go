@@ -15,6 +15,8 @@ import (
 
 // The reader of the output may end first, as tee does at Ctrl-C. Then a stop is as orderly as ever.
 func TestOutputThatNobodyReads(t *testing.T) {
+	t.Parallel()
+	harness.DemoTurn(t)
 	for name, signal := range map[string]syscall.Signal{"serve": syscall.SIGTERM, "demo": syscall.SIGINT} {
 		dir, port := t.TempDir(), harness.Port(t)
 		n := &harness.Node{ID: name, URL: "http://127.0.0.1:" + strconv.Itoa(port)}
@@ -50,6 +52,7 @@ func TestOutputThatNobodyReads(t *testing.T) {
 
 // SIGHUP asks a service to read its files again. A node that has none must not end by it.
 func TestSIGHUPWithoutFiles(t *testing.T) {
+	t.Parallel()
 	if terminal, err := os.Open("/dev/tty"); err == nil {
 		terminal.Close()
 		t.Skip("in a terminal SIGHUP says that it is closed")

@@ -8,6 +8,7 @@ import (
 )
 
 func TestOneVisitorThroughThreeNodes(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 1, nil)
 	watch := w.Watch()
 	inside, waiting := w.LineUp(3)
@@ -52,6 +53,7 @@ func TestOneVisitorThroughThreeNodes(t *testing.T) {
 // TestVisitorsWhoComeAndGo is the room on a good day: a crowd larger than its slots, nodes picked
 // at random.
 func TestVisitorsWhoComeAndGo(t *testing.T) {
+	t.Parallel()
 	w := harness.NewWorld(t, 5, nil)
 	watch := w.Watch()
 	crowd := w.NewCrowd(25, 300*time.Millisecond, 1)

@@ -35,6 +35,7 @@ func (s *fickleSite) end() {
 // TestASiteThatIsAway stops the site behind three nodes. The line stands still, also when visitors
 // inside fall silent for longer than active_ttl. Once the site is back, it moves on.
 func TestASiteThatIsAway(t *testing.T) {
+	t.Parallel()
 	const slots, ttl = 2, 3 * time.Second
 	site := &fickleSite{t: t, address: harness.Address(harness.Port(t))}
 	site.begin()

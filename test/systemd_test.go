@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
@@ -67,9 +68,8 @@ func (u *unit) one(t *testing.T, name string) string {
 }
 
 func TestSystemdTakesThePrintedUnit(t *testing.T) {
-	if _, err := exec.LookPath("systemd-analyze"); err != nil {
-		t.Skip("systemd-analyze is missing")
-	}
+	t.Parallel()
+	testenv.Program(t, "systemd-analyze")
 	u := printedUnit(t)
 	text := strings.ReplaceAll(strings.Join(u.lines, "\n"), "/usr/local/bin/owr", harness.Binary(t))
 	path := filepath.Join(t.TempDir(), "owr.service")
@@ -86,6 +86,7 @@ func TestSystemdTakesThePrintedUnit(t *testing.T) {
 // docs/operations.md: the user, the directory, the credential. As root it takes a user that may not
 // read the secret, as systemd does.
 func TestThePrintedUnitStarts(t *testing.T) {
+	t.Parallel()
 	u := printedUnit(t)
 	s := newService(t, u)
 	code, log := s.run(u.one(t, "ExecStart"), syscall.SIGTERM)
@@ -112,6 +113,7 @@ func TestThePrintedUnitStarts(t *testing.T) {
 
 // The other ways to the secret do not work, which is why the unit is as it is.
 func TestTheServicesUserReadsNoFilesOfRoots(t *testing.T) {
+	t.Parallel()
 	if os.Getuid() != 0 {
 		t.Skip("without root there is no second user")
 	}
@@ -132,6 +134,7 @@ func TestTheServicesUserReadsNoFilesOfRoots(t *testing.T) {
 // everything else: a crash too, after which a Go program ends with the exit code of a bad setting
 // unless it is told to end by a signal.
 func TestWhatSystemdStartsAgain(t *testing.T) {
+	t.Parallel()
 	u := printedUnit(t)
 	prevented := strings.Fields(u.one(t, "RestartPreventExitStatus"))
 	if u.one(t, "Restart") != "on-failure" || u.one(t, "LimitCORE") != "0" {

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
@@ -25,9 +26,11 @@ const luaModule = "/usr/lib/nginx/modules/ngx_http_lua_module.so"
 // room, with the same variables. Everybody keeps slot, place and cookie, and a newcomer is behind
 // them.
 func TestTheOldRoomIsReplaced(t *testing.T) {
+	t.Parallel()
 	if _, err := os.Stat(luaModule); err != nil {
-		t.Skip("nginx with the Lua module is missing: make tools")
+		testenv.Missing(t, "libnginx-mod-http-lua")
 	}
+	testenv.Program(t, "nginx")
 	origin, redis := harness.NewOrigin(t), harness.NewRedis(t)
 	const slots = 3
 	address, stop := startLuaRoom(t, origin.URL, redis.Port, slots)
@@ -208,6 +211,7 @@ func (p *person) id(room string) string {
 // An account that may write to Redis and not read all of it is a mistake of the operator's. The
 // line of the old room must outlive it.
 func TestAnOldRoomThatCannotBeRead(t *testing.T) {
+	t.Parallel()
 	redis, ctx := harness.NewRedis(t), context.Background()
 	line := []any{"0b0a7a1c-9f8e-4d7c-8a6b-000000000001", "0b0a7a1c-9f8e-4d7c-8a6b-000000000002"}
 	must(t, redis.Client.RPush(ctx, "wr:queue", line...).Err())

@@ -13,6 +13,7 @@ import (
 // Three nodes that speak TLS to each other are one room for a visitor on any of them; so they stay
 // while the leader is killed and comes back, and a node joins through TLS too.
 func TestNodesSpeakTLS(t *testing.T) {
+	t.Parallel()
 	w := harness.PrepareWorld(t, 5, nil)
 	n4 := harness.NewNode(t, "n4", w.Origin.URL, harness.Settings{"WR_JOIN": w.Nodes[1].Cluster, "WR_ROLE": "edge"})
 	w.Secure(n4)

@@ -16,17 +16,17 @@ import (
 	"time"
 
 	"github.com/openwaitingroom/owr/internal/certs/certstest"
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
 // TestTLSOnEverySide has a real node speak TLS to visitors, to its origin, to a redis-server that
 // wants a certificate of it, and to operators. Then its certificate is renewed, first badly.
 func TestTLSOnEverySide(t *testing.T) {
+	t.Parallel()
 	owr := harness.Binary(t)
 	for _, tool := range []string{"curl", "redis-server"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skip(tool + " is missing")
-		}
+		testenv.Program(t, tool)
 	}
 	ca := certstest.NewCA(t, "tests of owr")
 	roots := filepath.Join(t.TempDir(), "ca.pem")

@@ -26,6 +26,7 @@ func previous(t *testing.T) string {
 // with visitors who come and go all the while. As long as the feature level is held the way back is
 // open. Once it has risen an older version ends and says why.
 func TestUpgradeAndBack(t *testing.T) {
+	t.Parallel()
 	older, newer := previous(t), harness.Binary(t)
 	w := harness.PrepareWorld(t, 5, harness.Settings{"WR_FEATURE_LEVEL": "1"})
 	for _, n := range w.Nodes {

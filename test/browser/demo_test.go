@@ -12,6 +12,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
@@ -28,6 +29,7 @@ func toOpen(text string) []string {
 // TestTheFirstExperiment does what README and the demo tell a newcomer to do, with one browser: the
 // last visitor waits and sees its place, and comes in when there is room for one more.
 func TestTheFirstExperiment(t *testing.T) {
+	testenv.Program(t, "curl")
 	ctx := open(t)
 	first := harness.Port(t)
 	demo := harness.NewDemo(t, "--port", strconv.Itoa(first))
@@ -64,7 +66,7 @@ func TestTheFirstExperiment(t *testing.T) {
 		}
 	}
 	line := regexp.MustCompile(`(?m)^  curl .*$`).FindString(demo.Log())
-	if out, err := exec.Command("sh", "-c", line).CombinedOutput(); err != nil || !strings.Contains(string(out), `"max_active":3`) {
+	if out, err := exec.Command("/bin/sh", "-c", line).CombinedOutput(); err != nil || !strings.Contains(string(out), `"max_active":3`) {
 		t.Fatalf("%s: %v %s", line, err, out)
 	}
 	shows(t, ctx, strings.TrimPrefix(addresses[2], "http://"), "You are in")

@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"os"
-	"os/exec"
 	"strings"
 	"sync"
 	"testing"
@@ -13,51 +12,25 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
+	"github.com/openwaitingroom/owr/internal/testenv/chromium"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
-func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }
+func TestMain(m *testing.M) {
+	testenv.Parallel(6)
+	os.Exit(harness.Main(m))
+}
 
 // patience is how long a page may take to show what it has to; it asks every few seconds.
-const patience = 45 * time.Second
+const patience = 90 * time.Second
 
 // open starts a browser with one tab. It skips the test where there is none. The test goes on
 // beside others, because browsers mostly wait.
 func open(t *testing.T, more ...chromedp.ExecAllocatorOption) context.Context {
 	t.Helper()
 	beside(t)
-	harness.Binary(t) // skips the test before a browser is started
-	path := ""
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome", "google-chrome-stable"} {
-		if found, err := exec.LookPath(name); err == nil {
-			path = found
-			break
-		}
-	}
-	if path == "" {
-		t.Skip("chromium is missing: make tools")
-	}
-	options := append(chromedp.DefaultExecAllocatorOptions[:],
-		chromedp.ExecPath(path),
-		chromedp.UserDataDir(t.TempDir()),
-		// The tests may run as root or in a container, where the sandbox cannot start. The browser
-		// sees nothing but owr on loopback.
-		chromedp.NoSandbox,
-		chromedp.Flag("disable-dev-shm-usage", true),
-		chromedp.Flag("lang", "en-US"),
-		chromedp.WSURLReadTimeout(time.Minute),
-	)
-	options = append(options, more...)
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
-	t.Cleanup(cancel)
-	ctx, cancelAllocator := chromedp.NewExecAllocator(ctx, options...)
-	t.Cleanup(cancelAllocator)
-	ctx, cancelTab := chromedp.NewContext(ctx)
-	t.Cleanup(cancelTab)
-	if err := chromedp.Do(ctx); err != nil { // the first call starts the browser, which lives as long as its context
-		t.Fatal(err)
-	}
-	return ctx
+	return chromium.Open(t, more...)
 }
 
 var besides sync.Map // tests that run beside others, by name
@@ -81,7 +54,7 @@ func do(t *testing.T, ctx context.Context, steps ...chromedp.Action[chromedp.Voi
 
 // ask evaluates an expression in the tab.
 func ask[T any](ctx context.Context, expression string) (T, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	return chromedp.Run(ctx, chromedp.Evaluate[T](expression))
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"syscall"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
@@ -14,9 +15,7 @@ var burners []*exec.Cmd
 // starve leaves a node only one processor, which busy loops use as well. The loops end by
 // themselves after ten seconds.
 func starve(w *world, victims []*harness.Node) {
-	if _, err := exec.LookPath("taskset"); err != nil {
-		w.t.Skip("taskset is missing")
-	}
+	testenv.Program(w.t, "taskset")
 	pin(w, victims[0], "0")
 	for range 6 {
 		cmd := exec.Command("timeout", "10", "taskset", "-c", "0", "sh", "-c", "while :; do :; done")

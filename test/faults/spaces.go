@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
@@ -35,9 +36,7 @@ var made int
 func newSpaces(t testing.TB) *spaces {
 	t.Helper()
 	for _, command := range []string{"ip", "nft"} {
-		if _, err := exec.LookPath(command); err != nil {
-			t.Skipf("network namespaces are needed here, and %s is missing: make faults installs it (iproute2, nftables)", command)
-		}
+		testenv.Program(t, command)
 	}
 	made++
 	s := &spaces{

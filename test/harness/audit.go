@@ -224,7 +224,7 @@ func (w *World) samePicture(inside, waiting []*Browser) {
 	slices.Sort(active)
 	var shown Picture
 	var err error
-	if !Poll(5*time.Second, func() bool {
+	if !Poll(patience, func() bool {
 		shown, err = w.Redis.Picture()
 		return err == nil && slices.Equal(shown.Queue, queue) && len(shown.Released) == 0 &&
 			slices.Equal(slices.Sorted(maps.Keys(shown.Active)), active)

@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 // A Balancer is an HAProxy in front of all nodes. It sends visitors to the nodes whose /wr_ready
@@ -22,10 +23,7 @@ type Balancer struct {
 // NewBalancer starts a Balancer. It skips the test if HAProxy is not installed.
 func NewBalancer(t testing.TB, nodes []*Node) *Balancer {
 	t.Helper()
-	path, err := exec.LookPath("haproxy")
-	if err != nil {
-		t.Skip("haproxy is not installed (scripts/need haproxy)")
-	}
+	path := testenv.Program(t, "haproxy")
 	dir := t.TempDir()
 	public, stats := Port(t), Port(t)
 	var config strings.Builder

@@ -17,16 +17,23 @@ import (
 const Host = "127.0.0.1"
 
 // pause is the time between two checks in a wait.
-const pause = 20 * time.Millisecond
+const pause = 50 * time.Millisecond
+
+// patience is the least time after which a wait counts as stuck, so that a busy machine fails no
+// test. It is below the default lifetime of a slot, so that no wait succeeds by an expiry.
+const patience = 45 * time.Second
 
 // binary is the path of the owr that Main built.
 var binary string
 
 // Main builds owr once, runs the tests of a package, and returns the exit code. With -short it
-// builds nothing, and Start skips its test.
+// builds nothing, and Start skips its test. OWR_TEST_BINARY names an owr that is built already.
 func Main(m *testing.M) int {
 	flag.Parse()
 	if testing.Short() {
+		return m.Run()
+	}
+	if binary = os.Getenv("OWR_TEST_BINARY"); binary != "" {
 		return m.Run()
 	}
 	dir, err := os.MkdirTemp("", "owr-test-")
@@ -63,9 +70,11 @@ func Binary(t testing.TB) string {
 	return binary
 }
 
-// WaitFor polls until done reports true, and fails the test when that takes longer than limit.
+// WaitFor polls until done reports true. It fails the test after limit or patience, whichever is
+// longer.
 func WaitFor(t testing.TB, what string, limit time.Duration, done func() bool) {
 	t.Helper()
+	limit = max(limit, patience)
 	if !Poll(limit, done) {
 		t.Fatalf("not within %v: %s", limit, what)
 	}

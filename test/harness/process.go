@@ -2,6 +2,7 @@ package harness
 
 import (
 	"errors"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -34,25 +35,34 @@ func newProcess(t testing.TB, name, dir string) *Process {
 	return p
 }
 
-// NewDemo starts owr demo, and returns when its nodes serve. A demo takes ports that it finds free.
-// Two that look at the same moment would take the same ones, so the tests of all packages start
-// theirs one after the other.
+// NewDemo starts owr demo, and returns when its nodes serve. Its temporary files are in Dir.
 func NewDemo(t testing.TB, args ...string) *Process {
 	t.Helper()
 	path := Binary(t)
-	turn, err := os.OpenFile(filepath.Join(os.TempDir(), "owr-test-demo.lock"), os.O_CREATE|os.O_RDWR, 0o600)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer turn.Close() // this gives the lock back
-	if err := syscall.Flock(int(turn.Fd()), syscall.LOCK_EX); err != nil {
-		t.Fatal(err)
-	}
+	DemoTurn(t)
 	p := newProcess(t, "demo", t.TempDir())
-	p.start(nil, path, append([]string{"demo"}, args...)...)
-	Poll(20*time.Second, func() bool { return !p.Alive() || strings.Count(p.Log(), "msg=serving") == 3 })
+	p.start([]string{"TMPDIR=" + p.Dir()}, path, append([]string{"demo"}, args...)...)
+	Poll(patience, func() bool { return !p.Alive() || strings.Count(p.Log(), "msg=serving") == 3 })
 	return p
 }
+
+// DemoTurn waits until no other test on this machine runs a demo, and keeps them waiting until the
+// test ends. Demos take the first free ports from fixed numbers on. Two of them would take the same
+// ones, or one would take over the port of a node that the other has lost.
+func DemoTurn(t testing.TB) {
+	t.Helper()
+	// The lock is a socket and not a file, so that it holds for all users.
+	WaitFor(t, "other tests end their demos", 10*time.Minute, func() bool {
+		lock, err := net.ListenPacket("udp", Address(9999))
+		if err == nil {
+			t.Cleanup(func() { _ = lock.Close() })
+		}
+		return err == nil
+	})
+}
+
+// Dir returns the working directory of the process.
+func (p *Process) Dir() string { return filepath.Dir(p.log) }
 
 // start runs the program with the environment variables of this process, without those of owr.
 func (p *Process) start(env []string, path string, args ...string) {
@@ -66,7 +76,7 @@ func (p *Process) start(env []string, path string, args ...string) {
 	}
 	defer log.Close() // the child has its own descriptor
 	cmd := exec.Command(path, args...)
-	cmd.Dir = filepath.Dir(p.log)
+	cmd.Dir = p.Dir()
 	cmd.Stdout, cmd.Stderr = log, log
 	for _, line := range os.Environ() {
 		if !strings.HasPrefix(line, "WR_") {

@@ -6,11 +6,12 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 // A Prometheus is a real one that scrapes a cluster every two seconds, as the job owr.
@@ -23,10 +24,7 @@ type Prometheus struct {
 // test if there is no prometheus.
 func NewPrometheus(t testing.TB, c *Cluster, rules ...string) *Prometheus {
 	t.Helper()
-	path, err := exec.LookPath("prometheus")
-	if err != nil {
-		t.Skip("prometheus is missing: make tools")
-	}
+	path := testenv.Program(t, "prometheus")
 	dir, port := t.TempDir(), Port(t)
 	var targets, files []string
 	for _, n := range c.Nodes {

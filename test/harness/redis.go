@@ -2,13 +2,14 @@ package harness
 
 import (
 	"context"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"testing"
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 // A Redis is a real redis-server that keeps nothing on disk, and a client to read from it.
@@ -27,9 +28,7 @@ func (quiet) Printf(context.Context, string, ...any) {}
 // NewRedis starts a Redis. It skips the test if there is no redis-server.
 func NewRedis(t testing.TB) *Redis {
 	t.Helper()
-	if _, err := exec.LookPath("redis-server"); err != nil {
-		t.Skip("redis-server is missing: make tools")
-	}
+	testenv.Program(t, "redis-server")
 	r := &Redis{Process: newProcess(t, "redis", t.TempDir()), Port: Port(t)}
 	redis.SetLogger(quiet{})
 	r.Client = redis.NewClient(&redis.Options{
@@ -43,10 +42,7 @@ func NewRedis(t testing.TB) *Redis {
 // Start starts the server, empty, and waits until it answers.
 func (r *Redis) Start() {
 	r.t.Helper()
-	path, err := exec.LookPath("redis-server")
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	path := testenv.Program(r.t, "redis-server")
 	r.start(nil, path, "--port", strconv.Itoa(r.Port), "--bind", Host, "--save", "", "--appendonly", "no", "--dir", filepath.Dir(r.log))
 	WaitFor(r.t, "redis answers", 10*time.Second, func() bool { return r.Client.Ping(context.Background()).Err() == nil })
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 // Release builds the owr of a commit or tag and returns its path. It skips the test if the git
@@ -18,18 +20,20 @@ func Release(t testing.TB, commit string) string {
 	if raceEnabled {
 		t.Skip("the run without the race detector has this test; here it would wait for another build of an older version")
 	}
+	testenv.Program(t, "git")
 	dir := t.TempDir()
 	archive, err := git("archive", commit)
 	if err != nil {
-		t.Skipf("the history does not hold %s (a shallow clone, or no git): %v", commit, err)
+		t.Skipf("the history does not hold %s (a shallow clone): %v", commit, err)
 	}
-	unpack := exec.Command("tar", "-x", "-C", dir)
+	unpack := exec.Command(testenv.Program(t, "tar"), "-x", "-C", dir)
 	unpack.Stdin = bytes.NewReader(archive)
 	if out, err := unpack.CombinedOutput(); err != nil {
 		t.Fatalf("unpack %s: %v\n%s", commit, err, out)
 	}
 	path := filepath.Join(dir, "owr-of-"+commit[:min(len(commit), 8)])
-	build := exec.Command("go", "build", "-buildvcs=false", "-o", path, "./cmd/owr")
+	// With -trimpath the build cache serves every temporary directory.
+	build := exec.Command("go", "build", "-buildvcs=false", "-trimpath", "-o", path, "./cmd/owr")
 	build.Dir = dir
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
