@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 func read(t *testing.T, path string, into any) string {
@@ -61,9 +63,7 @@ func TestObserve(t *testing.T) {
 }
 
 func TestPromtoolTakesTheFiles(t *testing.T) {
-	if _, err := exec.LookPath("promtool"); err != nil {
-		t.Skip("promtool is missing: it comes with Debian's prometheus")
-	}
+	testenv.Program(t, "promtool")
 	if out, err := exec.Command("promtool", "check", "config", "prometheus/prometheus.yml").CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}

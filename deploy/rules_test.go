@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 const runbooks = "https://github.com/openwaitingroom/owr/blob/main/docs/runbooks/"
@@ -71,9 +73,7 @@ func TestEveryAlertHasItsRunbook(t *testing.T) {
 }
 
 func TestRules(t *testing.T) {
-	if _, err := exec.LookPath("promtool"); err != nil {
-		t.Skip("promtool is missing: it comes with Debian's prometheus")
-	}
+	testenv.Program(t, "promtool")
 	for _, args := range [][]string{{"check", "rules", "alerts.yaml", "recording.yaml"}, append([]string{"test", "rules"}, ruleTests...)} {
 		cmd := exec.Command("promtool", args...)
 		cmd.Dir = "prometheus"

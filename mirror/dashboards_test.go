@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/openwaitingroom/owr/internal/freeport"
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 // TestDashboardsFindWhatTheyAskFor puts every question of deploy/redis to a real Redis.
@@ -34,7 +35,7 @@ func TestDashboardsFindWhatTheyAskFor(t *testing.T) {
 	_, port, _ := net.SplitHostPort(server.addr)
 	ask := func(question string) string {
 		t.Helper()
-		command := exec.CommandContext(t.Context(), "redis-cli", "-p", port, "-e")
+		command := exec.CommandContext(t.Context(), testenv.Program(t, "redis-cli"), "-p", port, "-e")
 		command.Stdin = strings.NewReader(question + "\n")
 		answer, err := command.CombinedOutput()
 		if err != nil {
@@ -108,10 +109,7 @@ func TestDashboardsFindWhatTheyAskFor(t *testing.T) {
 // docker-compose.yml starts it.
 func exported(t *testing.T, redis string) string {
 	t.Helper()
-	program, err := exec.LookPath("prometheus-redis-exporter")
-	if err != nil {
-		t.Skip(err)
-	}
+	program := testenv.Program(t, "prometheus-redis-exporter")
 	file, err := os.ReadFile("../docker-compose.yml")
 	if err != nil {
 		t.Fatal(err)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/alicebob/miniredis/v2"
 )
@@ -22,11 +21,11 @@ func TestNothingIsWrittenDuringAPause(t *testing.T) {
 	shows(t, client, "wr:", r, repaired)
 	paused.Store(true)
 	status := func() string { return fmt.Sprintf("%+v", m.Status()) }
-	eventually(t, 10*time.Second, func() bool { return !m.Status().Leading }, status)
+	eventually(t, repaired, func() bool { return !m.Status().Leading }, status)
 	server.FlushAll()
 	r.entry(func() { r.queue(r.newToken()) })
 	later := looks.Load() + 4
-	eventually(t, 10*time.Second, func() bool { return looks.Load() > later }, status)
+	eventually(t, repaired, func() bool { return looks.Load() > later }, status)
 	if keys := server.Keys(); len(keys) != 0 {
 		t.Errorf("written during the pause: %v", keys)
 	}

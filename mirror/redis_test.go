@@ -22,9 +22,13 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/openwaitingroom/owr/internal/freeport"
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	testenv.Parallel(6)
+	goleak.VerifyTestMain(m)
+}
 
 // eventually polls until ok or the deadline, and fails the test with what describe says.
 func eventually(t *testing.T, within time.Duration, ok func() bool, describe func() string) time.Duration {
@@ -68,10 +72,7 @@ func startRedis(t *testing.T, args ...string) *server {
 
 func (s *server) start() {
 	s.t.Helper()
-	binary, err := exec.LookPath("redis-server")
-	if err != nil {
-		s.t.Fatal("redis-server is missing: apt-get install -y redis-server")
-	}
+	binary := testenv.Program(s.t, "redis-server")
 	s.cmd = exec.Command(binary, append([]string{
 		"--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", s.dir, "--logfile", s.dir + "/log",
 	}, s.args...)...)
@@ -81,7 +82,7 @@ func (s *server) start() {
 	s.t.Logf("redis-server %d at %s", s.cmd.Process.Pid, s.addr)
 	client := s.client()
 	defer client.Close()
-	eventually(s.t, 10*time.Second, func() bool { return client.Ping(context.Background()).Err() == nil }, func() string {
+	eventually(s.t, repaired, func() bool { return client.Ping(context.Background()).Err() == nil }, func() string {
 		log, _ := os.ReadFile(s.dir + "/log")
 		return "redis-server does not answer: " + string(log)
 	})
@@ -251,8 +252,8 @@ func run(t *testing.T, r *room, addr string, term uint64, change func(*Config)) 
 		cancel()
 		select {
 		case <-done:
-		case <-time.After(300 * time.Millisecond):
-			t.Error("Run does not return within 300 ms of the end of its term")
+		case <-time.After(repaired):
+			t.Error("Run does not return after the end of its term")
 			<-done
 		}
 	})

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -38,7 +37,7 @@ func TestSeveralRooms(t *testing.T) {
 		mu.Unlock()
 		showsOneOf(t, client, 3, "wr:late:", late, repaired)
 		change(sale)
-		showsOneOf(t, client, 3, "wr:sale:", sale, time.Second)
+		showsOneOf(t, client, 3, "wr:sale:", sale, repaired)
 
 		client.Del(t.Context(), "wr:sale:queue")
 		showsOneOf(t, client, 3, "wr:sale:", sale, repaired)

@@ -60,7 +60,7 @@ func TestLogin(t *testing.T) {
 				defer client.Close()
 				shows(t, client, prefix, r, repaired)
 				change(r)
-				shows(t, client, prefix, r, time.Second)
+				shows(t, client, prefix, r, repaired)
 				client.Del(t.Context(), prefix+"queue")
 				shows(t, client, prefix, r, repaired)
 			}
@@ -160,7 +160,7 @@ func TestTLS(t *testing.T) {
 	run(t, r, server.addr, 3, func(c *Config) { c.TLS = &tls.Config{RootCAs: roots} })
 	shows(t, client, "wr:", r, repaired)
 	change(r)
-	shows(t, client, "wr:", r, time.Second)
+	shows(t, client, "wr:", r, repaired)
 
 	for name, config := range map[string]*tls.Config{"an unknown authority": {}, "another name": {RootCAs: roots, ServerName: "redis.example"}, "no TLS": nil} {
 		m := run(t, newRoom(), server.addr, 9, func(c *Config) { c.TLS, c.KeyPrefix = config, "other:" })

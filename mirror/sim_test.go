@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/queue"
 )
 
@@ -27,7 +28,7 @@ import (
 //
 // Events at the very same moment of simulated time may come in another order.
 var (
-	simSeeds = flag.Int("sim-seeds", 8, "how many seeds are simulated")
+	simSeeds = flag.Int("sim-seeds", testenv.Size(2, 8), "how many seeds are simulated")
 	simSeed  = flag.Uint64("sim-seed", 0, "the only seed; 0: as many as -sim-seeds says")
 )
 

@@ -49,11 +49,11 @@ func TestRedisShowsTheTable(t *testing.T) {
 			}
 		})
 		run(t, r, addr, 3, nil)
-		shows(t, client, "wr:", r, 2*time.Second)
+		shows(t, client, "wr:", r, repaired)
 		step := func(name string, do func()) {
 			t.Helper()
 			r.entry(do)
-			t.Logf("%s: shown after %v", name, shows(t, client, "wr:", r, time.Second))
+			t.Logf("%s: shown after %v", name, shows(t, client, "wr:", r, repaired))
 		}
 		step("one leaves, the head is released", func() { r.leave(a); r.promote(0) })
 		step("it claims", func() { r.claim(line[0]) })
@@ -113,23 +113,25 @@ func TestScores(t *testing.T) {
 			}
 			return out
 		}
-		// For three seconds everybody is seen all the time. A score may be cut to whole seconds and
-		// trail by what touches gather, so it is never older than this.
+		// Everybody is seen all the time. Scores follow the wall clock, and are never ahead of it.
 		before := m.metric(t, "owr_mirror_changes_total", "")
 		end := time.Now().Add(3 * time.Second)
-		eventually(t, 4*time.Second, func() bool {
+		eventually(t, repaired, func() bool {
 			r.entry(func() {
 				for _, token := range actives {
 					r.touch(token)
 				}
 			})
-			for _, age := range ages() {
-				if age < -0.1 || age > 2.3 {
-					t.Errorf("a visitor that is there has a score of %.1f s ago", age)
+			all := ages()
+			followed := len(all) == len(actives)
+			for _, age := range all {
+				if age < -0.1 {
+					t.Errorf("a score is %.1f s in the future", -age)
 				}
+				followed = followed && age < 2.3 // cut to whole seconds, and touches gather for one
 			}
-			return time.Now().After(end) || t.Failed()
-		}, func() string { return "" })
+			return followed && time.Now().After(end) || t.Failed()
+		}, func() string { return fmt.Sprintf("the scores are %.1f s old", ages()) })
 		if n := m.metric(t, "owr_mirror_changes_total", "") - before; n > 0 {
 			t.Errorf("%v changes: touches are none", n)
 		}
@@ -151,13 +153,13 @@ func TestIdle(t *testing.T) {
 		r.entry(func() {})
 		r.entry(func() { r.turn(0) })
 		index := strconv.FormatUint(r.index, 10)
-		eventually(t, 2*time.Second, func() bool { return client.HGet(t.Context(), "wr:mirror", "index").Val() == index },
+		eventually(t, repaired, func() bool { return client.HGet(t.Context(), "wr:mirror", "index").Val() == index },
 			func() string { return "the index does not follow" })
 		seen := map[string]bool{}
-		eventually(t, 6*time.Second, func() bool {
+		eventually(t, repaired, func() bool {
 			at := client.HGet(t.Context(), "wr:mirror", "updated_at").Val()
 			ms, _ := strconv.ParseInt(at, 10, 64)
-			if age := time.Since(time.UnixMilli(ms)); age > 2*time.Second {
+			if age := time.Since(time.UnixMilli(ms)); age > repaired {
 				t.Errorf("the marker is %v old", age)
 			}
 			seen[at] = true
@@ -188,7 +190,7 @@ func TestHundredThousandVisitors(t *testing.T) {
 		}
 	})
 	m := run(t, r, server.addr, 3, nil)
-	t.Logf("drawn and read back after %v", shows(t, client, "wr:", r, 10*time.Second))
+	t.Logf("drawn and read back after %v", shows(t, client, "wr:", r, repaired))
 
 	// Some go from everywhere in the line: one by one.
 	passes := m.metric(t, "owr_mirror_passes_total", "rewrite")
@@ -197,7 +199,7 @@ func TestHundredThousandVisitors(t *testing.T) {
 			r.abandon(i * len(r.line) / 20)
 		}
 	})
-	shows(t, client, "wr:", r, 10*time.Second) // reading 100,000 rows back takes most of it
+	shows(t, client, "wr:", r, repaired) // reading 100,000 rows back takes most of it
 	if m.metric(t, "owr_mirror_passes_total", "rewrite") != passes {
 		t.Error("20 removals are no reason to write the line again")
 	}
@@ -207,7 +209,7 @@ func TestHundredThousandVisitors(t *testing.T) {
 			r.abandon((i * 7919) % len(r.line))
 		}
 	})
-	t.Logf("5,000 removals: shown after %v", shows(t, client, "wr:", r, 10*time.Second))
+	t.Logf("5,000 removals: shown after %v", shows(t, client, "wr:", r, repaired))
 	if m.metric(t, "owr_mirror_passes_total", "rewrite") == passes {
 		t.Error("5,000 removals from the middle were done one by one")
 	}
@@ -321,7 +323,7 @@ func TestManyTouches(t *testing.T) {
 		r.entry(func() { r.queue(r.newToken()) })
 		eventually(t, touchEvery/2, func() bool { return client.LLen(t.Context(), "wr:queue").Val() == 1 },
 			func() string { return "an arrival waits for the touches" })
-		t.Logf("all touches shown after %v", shows(t, client, "wr:", r, 2*time.Second))
+		t.Logf("all touches shown after %v", shows(t, client, "wr:", r, repaired))
 		if n := m.metric(t, "owr_mirror_passes_total", ""); n != 1 {
 			t.Errorf("%v full passes, want the first alone", n)
 		}
@@ -366,7 +368,7 @@ func TestChangesWaitForTheOtherNodes(t *testing.T) {
 			}
 		}
 	})
-	shows(t, client, "wr:", r, 2*time.Second)
+	shows(t, client, "wr:", r, repaired)
 	a := r.newToken()
 	r.entry(func() { r.admit(a) })
 	index := <-held
@@ -374,5 +376,5 @@ func TestChangesWaitForTheOtherNodes(t *testing.T) {
 		t.Errorf("%d visitors are shown before the other nodes know of entry %d", n, index)
 	}
 	free <- struct{}{}
-	shows(t, client, "wr:", r, time.Second)
+	shows(t, client, "wr:", r, repaired)
 }

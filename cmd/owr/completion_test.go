@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/queue"
 )
 
@@ -15,15 +16,13 @@ func TestCompletion(t *testing.T) {
 		if code != exitOK || !strings.Contains(script, "max-active") || !strings.Contains(script, "cluster") {
 			t.Errorf("%s: exit code %d, %s", shell, code, complaint)
 		}
-		if _, err := exec.LookPath(shell); err != nil {
-			t.Logf("%s is not here to read its script", shell)
-			continue
-		}
-		read := exec.CommandContext(t.Context(), shell, "-n")
-		read.Stdin = strings.NewReader(script)
-		if out, err := read.CombinedOutput(); err != nil || len(out) > 0 {
-			t.Errorf("%s: %v %s", shell, err, out)
-		}
+		t.Run(shell, func(t *testing.T) {
+			read := exec.CommandContext(t.Context(), testenv.Program(t, shell), "-n")
+			read.Stdin = strings.NewReader(script)
+			if out, err := read.CombinedOutput(); err != nil || len(out) > 0 {
+				t.Errorf("%s: %v %s", shell, err, out)
+			}
+		})
 	}
 	if code, _, complaint := command(t, nil, "completion", "csh"); code != exitUsage || !strings.Contains(complaint, `"csh" is not one of bash, zsh, fish`) {
 		t.Errorf("csh: exit code %d, %s", code, complaint)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"flag"
 	"fmt"
 	"io"
 	"log/slog"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/settings"
 )
 
@@ -181,10 +183,7 @@ func TestTheDemoSaysWhatToOpen(t *testing.T) {
 
 // A node that cannot start ends the demonstration with the reason, and the others with it.
 func TestADemoWhoseNodesDoNotStart(t *testing.T) {
-	program, err := exec.LookPath("false")
-	if err != nil {
-		t.Skip(err)
-	}
+	program := testenv.Program(t, "false")
 	nodes, err := planDemo(demoConfig{Port: 20000}, demoHosts(1))
 	if err != nil {
 		t.Fatal(err)

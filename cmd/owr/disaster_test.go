@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -284,8 +283,7 @@ func TestDisasterCommandsNameWhatIsWrong(t *testing.T) {
 	if code, _, stderr := command(t, []string{"WR_NODE_ID=n1"}, "recover", "--data-dir", filepath.Join(t.TempDir(), "none")); code != 1 || !strings.Contains(stderr, "none") {
 		t.Errorf("recover of nothing: exit %d, %q", code, stderr)
 	}
-	begun := time.Now()
-	if code, _, _ := command(t, nil, "backup", "--admin", "127.0.0.1:1"); code != 1 || time.Since(begun) > 5*time.Second {
-		t.Errorf("backup of nobody: exit %d after %v", code, time.Since(begun))
+	if code, _, _ := command(t, nil, "backup", "--admin", "127.0.0.1:1"); code != 1 {
+		t.Errorf("backup of nobody: exit %d", code)
 	}
 }

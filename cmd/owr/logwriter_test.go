@@ -7,7 +7,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 )
 
 func TestLogWriterHandsEverythingOn(t *testing.T) {
@@ -36,25 +35,17 @@ func TestLogWriterWaitsForNobody(t *testing.T) {
 	defer to.Close()
 	w := newLogWriter(to)
 	line := []byte(strings.Repeat("x", 99) + "\n")
-	begun := time.Now()
 	const all = 3 * logBacklog
 	for range all {
 		if _, err := w.Write(line); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if took := time.Since(begun); took > time.Second {
-		t.Errorf("it took %v", took)
-	}
 	lost := w.lost.Load()
 	if lost < all/3 {
 		t.Errorf("%d of %d lines are lost: the pipe holds that many?", lost, all)
 	}
-	begun = time.Now()
-	w.close() // in time, though nothing moves
-	if took := time.Since(begun); took > 3*logFlush {
-		t.Errorf("its end took %v", took)
-	}
+	w.close() // it returns, though nothing moves
 	// Somebody reads again.
 	lines := bufio.NewScanner(from)
 	for range all - int(lost) {

@@ -20,6 +20,7 @@ import (
 	"github.com/openwaitingroom/owr/internal/certs"
 	"github.com/openwaitingroom/owr/internal/certs/certstest"
 	"github.com/openwaitingroom/owr/internal/metric"
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 // The most series that one room may have, and the most of all others together. A histogram counts
@@ -130,15 +131,13 @@ func TestScrapeIsTheCatalog(t *testing.T) {
 		}
 		all = scrapeOf(t, text)
 	}
-	if _, err := exec.LookPath("promtool"); err != nil {
-		t.Log("promtool is missing, so it has not checked the scrape: scripts/need promtool")
-	} else {
-		lint := exec.CommandContext(t.Context(), "promtool", "check", "metrics")
+	t.Run("promtool", func(t *testing.T) {
+		lint := exec.CommandContext(t.Context(), testenv.Program(t, "promtool"), "check", "metrics")
 		lint.Stdin = strings.NewReader(text)
 		if said, err := lint.CombinedOutput(); err != nil || len(said) > 0 {
 			t.Errorf("promtool check metrics: %v\n%s", err, said)
 		}
-	}
+	})
 	ofRoom, fixed := 0, 0
 	for name, m := range all {
 		if !strings.HasPrefix(name, "owr_") {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/openwaitingroom/owr/deploy/internal/build"
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 func must(t *testing.T, err error) {
@@ -63,9 +64,7 @@ func TestPackage(t *testing.T) {
 		}
 	})
 	t.Run("lintian", func(t *testing.T) {
-		if _, err := exec.LookPath("lintian"); err != nil {
-			t.Skip("lintian is missing: scripts/need lintian")
-		}
+		testenv.Program(t, "lintian")
 		out, err := exec.Command("lintian", "--fail-on", "error", "--allow-root", path).CombinedOutput()
 		if err != nil {
 			t.Errorf("%v\n%s", err, out)

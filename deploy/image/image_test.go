@@ -30,6 +30,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/validate"
 
 	"github.com/openwaitingroom/owr/deploy/internal/build"
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 func must(t *testing.T, err error) {
@@ -157,10 +158,7 @@ func smoke(t *testing.T, arch string, program []byte) {
 	must(t, os.WriteFile(path, program, 0o700))
 	command := []string{path}
 	if arch != runtime.GOARCH {
-		emulator, err := exec.LookPath(map[string]string{"amd64": "qemu-x86_64-static", "arm64": "qemu-aarch64-static"}[arch])
-		if err != nil {
-			t.Skip(err)
-		}
+		emulator := testenv.Program(t, map[string]string{"amd64": "qemu-x86_64-static", "arm64": "qemu-aarch64-static"}[arch])
 		command = []string{emulator, path}
 	}
 	out, err := exec.CommandContext(t.Context(), command[0], append(command[1:], "version")...).CombinedOutput()

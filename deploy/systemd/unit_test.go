@@ -7,15 +7,14 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 // systemd-analyze finds what systemd would ignore, and rates what is left to a process that was
 // taken over: 0 is nothing, and 100 everything.
 func TestUnit(t *testing.T) {
-	analyze, err := exec.LookPath("systemd-analyze")
-	if err != nil {
-		t.Skip("systemd-analyze is missing: apt-get install systemd")
-	}
+	analyze := testenv.Program(t, "systemd-analyze")
 	unit, err := os.ReadFile("owr.service")
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/openwaitingroom/owr/internal/testenv"
 )
 
 var update = flag.Bool("update", false, "write the files in testdata anew")
@@ -128,10 +130,7 @@ for line; do
 done`},
 	} {
 		t.Run(shell, func(t *testing.T) {
-			program, err := exec.LookPath(shell)
-			if err != nil {
-				t.Skip(err)
-			}
+			program := testenv.Program(t, shell)
 			var script bytes.Buffer
 			if err := driver.write(&script, model(t)); err != nil {
 				t.Fatal(err)
@@ -164,10 +163,7 @@ done`},
 
 // troff warns of what it does not understand.
 func TestTheManualPageIsClean(t *testing.T) {
-	program, err := exec.LookPath("groff")
-	if err != nil {
-		t.Skip(err)
-	}
+	program := testenv.Program(t, "groff")
 	var page bytes.Buffer
 	if err := manual(&page, model(t)); err != nil {
 		t.Fatal(err)

@@ -179,12 +179,12 @@ func TestWithoutRooms(t *testing.T) {
 				}
 			}
 			if strings.Contains(a.Header.Get("Location")+a.text, "room") || a.json["v"] != nil || a.json["code"] != nil {
-				t.Errorf("%s: got %s%s", target, a.Header.Get("Location"), a.text)
+				t.Errorf("%s: got %s%.200q", target, a.Header.Get("Location"), a.text)
 			}
 		}
 	}
 	if a := f.ask("/wr_check?v=2&claim=0", "Accept: */*", cookies[roomtest.Called][0]); a.StatusCode != 302 {
-		t.Errorf("a poll with claim=0 takes no slot: got %d %s", a.StatusCode, a.text)
+		t.Errorf("a poll with claim=0 takes no slot: got %d %.200q", a.StatusCode, a.text)
 	}
 }
 
@@ -200,7 +200,7 @@ func TestModesInVersion1(t *testing.T) {
 		}
 		a := f.ask("/wr_check", "Accept: */*", cookies[state][0])
 		if a.json["status"] != want || a.json["mode"] != nil || a.json["held"] != nil {
-			t.Errorf("%s: got %s", mode, a.text)
+			t.Errorf("%s: got %.200q", mode, a.text)
 		}
 	}
 }
@@ -217,7 +217,7 @@ func TestAFormToAClosedSite(t *testing.T) {
 	}
 	a := f.Hold(h, &gate.Verdict{Outcome: gate.Closed}, &via.Sender{})
 	if got := f.read(&a); got.StatusCode != 410 || !strings.Contains(got.text, "What you sent has not reached the site") || !strings.Contains(got.text, "Please come back later") {
-		t.Errorf("got %d %s", got.StatusCode, got.text)
+		t.Errorf("got %d %.200q", got.StatusCode, got.text)
 	}
 }
 
@@ -231,7 +231,7 @@ func TestAHeldLineStandsStill(t *testing.T) {
 		t.Errorf("sent to %s", a.Header.Get("Location"))
 	}
 	if a = f.ask("/sale", "Accept: application/json", cookies[roomtest.InLine][0]); !strings.Contains(a.text, standsStill) {
-		t.Errorf("got %s", a.text)
+		t.Errorf("got %.200q", a.text)
 	}
 }
 

@@ -43,7 +43,7 @@ func TestOwnPageInEveryMode(t *testing.T) {
 			if a != nil {
 				word, _, _ = strings.Cut(a.text, "<")
 				if refreshes := strings.Contains(a.text, `;url=/sale"></noscript>`); a.StatusCode != 503 || refreshes == (word == "closed") || (a.Header["Refresh"] != nil) != refreshes {
-					t.Errorf("%s, %s: %d %s, Refresh: %s", mode, state, a.StatusCode, a.text, a.Header["Refresh"])
+					t.Errorf("%s, %s: %d %.200q, Refresh: %s", mode, state, a.StatusCode, a.text, a.Header["Refresh"])
 				}
 			}
 			got = append(got, word)
@@ -88,7 +88,7 @@ func TestOwnPageForEveryOutcome(t *testing.T) {
 		}
 	}
 	if a := f.SiteError(Asker{page: true, words: f.languages.For(nil, nil)}, 502, nil, false); strings.Contains(string(a.Body), "OWN") {
-		t.Errorf("the site does not answer, and the operator's page says %s", a.Body)
+		t.Errorf("the site does not answer, and the operator's page says %.200q", a.Body)
 	}
 }
 
@@ -109,7 +109,7 @@ func TestOwnPageThatNeverAsks(t *testing.T) {
 			a := f.ask("/sale?a=1", roomtest.BrowserAccept, cookie)
 			picture := strings.HasSuffix(a.text, `<img src="/wr_check?v=2&amp;claim=0&amp;room=sale" alt="" width="1" height="1" hidden>`)
 			if got := a.Header.Get("Refresh") == "20;url=/sale?a=1"; got == c.asks || picture != (!c.asks && cookie == "") {
-				t.Errorf("%s with cookie %q: Refresh %q, %s", c.source, cookie, a.Header.Get("Refresh"), a.text)
+				t.Errorf("%s with cookie %q: Refresh %q, %.200q", c.source, cookie, a.Header.Get("Refresh"), a.text)
 			}
 		}
 		if a := f.ask("/queue.html?r=/sale&still=1", roomtest.BrowserAccept, cookies[roomtest.InLine][0]); a == nil || a.Header["Refresh"] != nil || strings.Contains(a.text, "http-equiv") {
@@ -158,7 +158,7 @@ func TestOwnPageThatCannotBeUsed(t *testing.T) {
 			t.Errorf("%q: %v", source, errs)
 		}
 		if a := f.ask("/sale", roomtest.BrowserAccept, cookies[roomtest.InLine][0]); a.text != "first" || f.cfg.Template.Sum() != sum {
-			t.Errorf("%q is what visitors see: %s", source, a.text)
+			t.Errorf("%q is what visitors see: %.200q", source, a.text)
 		}
 	}
 	f.cfg.Template = &Template{}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/proxy/gate"
 	"github.com/openwaitingroom/owr/proxy/http1"
 	"github.com/openwaitingroom/owr/proxy/lang"
@@ -175,10 +176,7 @@ func FuzzHiddenFields(f *testing.F) {
 
 // The script finds the first nonce that there is, so its SHA-256 is the right one.
 func TestScriptSolvesAChallenge(t *testing.T) {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skip("node is missing")
-	}
+	node := testenv.Program(t, "node")
 	challenge := "any-text"
 	script := "var window = globalThis; window.Worker = undefined;\n" + powScript +
 		"window.owrWork(" + strconv.Quote(challenge) + ", 13, function (share) { if (!(share > 0 && share < 1)) { throw share; } }, console.log);"

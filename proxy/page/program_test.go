@@ -49,7 +49,7 @@ func TestWhatProgramsAreTold(t *testing.T) {
 				status, kind = c.cloudflare, typeJSON
 			}
 			if got.StatusCode != status || got.Header.Get("Content-Type") != kind || got.json["code"] != c.code || got.json["room"] != "sale" || got.json["status"] != float64(status) {
-				t.Errorf("%s, %s: got %d %s %s", c.Outcome, json, got.StatusCode, got.Header.Get("Content-Type"), got.text)
+				t.Errorf("%s, %s: got %d %s %.200q", c.Outcome, json, got.StatusCode, got.Header.Get("Content-Type"), got.text)
 			}
 			if has != wants || has && (len(object) != len(cloudflareNames) || object["inWaitingRoom"] != true || object["queueIsFull"] != (c.Outcome == gate.Full)) {
 				t.Errorf("%s, %s: Cloudflare's object: got %v", c.Outcome, json, object)
@@ -68,7 +68,7 @@ func TestACloudflareRoomThatIsClosed(t *testing.T) {
 	a := f.ask("/api", "Accept: application/json\r\nAccept-Language: de-AT", "")
 	object, _ := a.json["cfWaitingRoom"].(map[string]any)
 	if a.StatusCode != 410 || object["waitTimeFormatted"] != lang.Of("de").Text("unavailable") {
-		t.Errorf("got %d %s", a.StatusCode, a.text)
+		t.Errorf("got %d %.200q", a.StatusCode, a.text)
 	}
 }
 

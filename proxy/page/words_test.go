@@ -6,15 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/proxy/lang"
 )
 
 // The script writes numbers, sentences and times as the server does, in each language.
 func TestServerAndScriptSayTheSame(t *testing.T) {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skip("node is missing")
-	}
+	node := testenv.Program(t, "node")
 	_, words, _ := strings.Cut(pageScript, "// --- words and numbers, as the server writes them ---\n")
 	words, _, _ = strings.Cut(words, "function put(")
 	samples := []int{0, 1, 2, 3, 4, 5, 10, 11, 19, 20, 21, 22, 59, 60, 61, 99, 100, 101, 102, 103, 111, 119, 120, 199, 200, 201, 211, 599, 600, 601, 999, 1000, 1234, 3599, 3600, 3601, 7261, 12345, 100000, 999999, 1000000, 2000000, 12345678}
