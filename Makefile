@@ -16,12 +16,18 @@ IMAGE    ?= owr:local
 SOAK     ?= 1h
 ROOMS    ?= 1
 MUTANTS  ?=
-# Most packages wait for the processes that they have started, so one more runs at a time than there are processors.
-AT_ONCE   = -p $(shell echo $$(($$(nproc) + 1)))
 CHAOS    ?= 2
 COMPOSE   = $(shell if docker compose version >/dev/null 2>&1; then echo docker compose; else echo docker-compose; fi)
 
-.PHONY: help build test secure race simulate wire fuzz bench bench-quick bench-tools gobench e2e faults faults-quick mutants soak lint fmt cover image up down ci compose-test accept tools abuse abuse-quick verify vuln sbom deploy-test packages
+# Most packages wait for the processes that they start, so more run at a time than there are
+# processors. The slow ones go first. Results are not cached: Go does not know that they depend on owr.
+TEST = go test -count 1 -vet off -timeout 20m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
+SLOW = ./test ./proxy ./cluster ./test/browser
+# Programs that a few tests need. Without one its tests are skipped; with CI=true they fail.
+TOOLS = redis-server chromium curl fish gcc git groff haproxy libnginx-mod-http-lua nginx node openssl \
+        prometheus-redis-exporter promtool python3 systemd-analyze zsh
+
+.PHONY: $(shell sed -n 's/^\([a-z0-9-]*\):.*/\1/p' Makefile)
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -29,31 +35,41 @@ help: ## show this list
 build: ## the binary, ./bin/owr
 	CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o bin/owr ./cmd/owr
 
-tools: ## what the tests need beside Go: redis-server, chromium, proxies, a C compiler for -race
-	@scripts/need redis-server chromium gcc haproxy nginx node promtool prometheus-redis-exporter zsh fish
-	@[ -e /usr/lib/nginx/modules/ngx_http_lua_module.so ] || scripts/need libnginx-mod-http-lua
+tools: ## install every program that a test uses, by apt
+	@scripts/need $(TOOLS)
 
-test: tools ## every test: packages, three real nodes with Redis, a real browser
-	@echo "go test ./..., and beside it go test ./proxy -goroutines"; \
-	go test ./proxy -goroutines & second=$$!; code=0; go test $(AT_ONCE) ./... || code=$$?; wait $$second && exit $$code
+test: ## the tests: packages, three real nodes with Redis, a real browser
+	@scripts/need redis-server chromium || echo "The tests that need these are skipped."
+	go build -o bin/test/owr ./cmd/owr
+	OWR_TEST_BINARY="$(CURDIR)/bin/test/owr" $(TEST) $(SLOW) ./...
 
-secure: tools ## the tests of the proxy once more, with clients that speak TLS
-	go test ./proxy -secure
+test-full: tools ## the packages whose tests have a long form: more seeds, larger sizes
+	OWR_TEST_FULL=1 $(TEST) $$(grep -rlE --include '*_test.go' 'testenv\.(Size|Full)|chromium\.Open' . | xargs -n 1 dirname | sort -u)
 
-race: tools ## every test under the race detector, the nodes of the end-to-end tests too; the proxy's with clients that speak TLS as well
-	@echo "go test -race ./..., and beside it go test -race ./proxy -secure"; \
-	go test -race -timeout 20m ./proxy -secure & second=$$!; code=0; go test -race -timeout 20m $(AT_ONCE) ./... || code=$$?; wait $$second && exit $$code
+test-drivers: tools ## the tests of the proxy without event loops
+	$(TEST) -short ./proxy -goroutines
 
-wire: ## owr byte by byte, then the same bytes to nginx and HAProxy: what differs must be explained in test/wire/testdata
+race: tools ## the packages under the race detector, without browsers and processes
+	$(TEST) -race -short $$(go list ./... | grep -vE '/(test|bench)(/|$$)')
+
+secure: tools ## the tests of the proxy with clients that speak TLS, under the race detector
+	$(TEST) -race -short ./proxy -secure
+
+race-e2e: tools ## the end-to-end tests, with nodes under the race detector
+	go build -race -o bin/race/owr ./cmd/owr
+	OWR_TEST_BINARY="$(CURDIR)/bin/race/owr" $(TEST) -race -p 2 -parallel 3 ./test/...
+
+apidiff: ## the exported Go names of the last release still work
+	scripts/apidiff
+
+wire: ## the bytes that owr is tested with, sent to other proxies: what differs must be explained in test/wire/testdata
 	@scripts/need nginx haproxy curl python3 apache2 caddy
-	go test -count 1 -timeout 10m ./test/wire -compare
+	go test -count 1 -timeout 10m ./test/wire -compare -run 'TestCompare|TestServersReadPaths'
 
 fuzz: ## every fuzz target for FUZZTIME (30s)
-	@for package in $$(go list ./...); do \
-	  for target in $$(go test -tags fuzz -list '^Fuzz' $$package | grep '^Fuzz' || true); do \
-	    echo "fuzz $$package $$target"; \
-	    scripts/fuzz $$package $$target $(FUZZTIME); \
-	  done; \
+	@grep -rEo --include '*_test.go' '^func Fuzz\w+' . | while IFS=': ' read -r file _ target; do \
+	  echo "fuzz $${file%/*} $$target"; \
+	  scripts/fuzz $${file%/*} $$target $(FUZZTIME); \
 	done
 
 simulate: ## the cluster's logic under SEEDS (10000) seeded mixtures of delays, losses, pauses, crashes and clocks, the mirror under a twentieth of them
@@ -69,8 +85,7 @@ bench-quick: bench-tools ## what a busy machine can answer of it, in under three
 	bin/bench -quick
 
 bench-tools:
-	@scripts/need nginx wrk redis-server
-	@[ -e /usr/lib/nginx/modules/ngx_http_lua_module.so ] || scripts/need libnginx-mod-http-lua
+	@scripts/need nginx libnginx-mod-http-lua haproxy wrk redis-server
 
 gobench: ## benchmarks of the packages; BENCH picks some
 	go test -run '^$$' -bench '$(BENCH)' -benchmem ./...
@@ -93,12 +108,12 @@ abuse-quick: tools ## the same with fewer of them
 
 mutants: ## seeded faults, one after the other, and which test catches which; MUTANTS=-quick leaves out slow ones
 	@scripts/need redis-server
-	go run ./test/mutants $(MUTANTS)
+	OWR_TEST_FULL=1 go run ./test/mutants $(MUTANTS)
 
 soak: tools ## harm at random to one cluster for SOAK (1h), with a leak check; the summary is the end of its log
 	go test -count 1 -v -timeout 0 -run TestSoak ./test/faults -soak $(SOAK) -rooms $(ROOMS) -reports $(CURDIR)/bin/soak
 
-lint: bin/golangci-lint-$(LINT) ## golangci-lint and the formatters
+lint: bin/golangci-lint-$(LINT) ## golangci-lint, which includes go vet, and the formatters
 	$< run
 	$< fmt --diff
 
@@ -122,11 +137,15 @@ bin/govulncheck-$(VULN):
 sbom: build ## what the binary is made of, as CycloneDX: bin/owr.cdx.json; the image has it as /sbom.json
 	go run ./cmd/sbom bin/owr $(VERSION) >bin/owr.cdx.json
 
-deploy-test: ## what is in deploy/: a module of its own, so that its dependencies are not the product's
-	@scripts/need lintian promtool qemu-aarch64-static
+# deploy/ is a module of its own, so that its dependencies are not the product's.
+deploy-quick: tools ## alerts, dashboards, the systemd unit and package versions
+	cd deploy && $(TEST) . ./grafana ./systemd && $(TEST) ./debian -run TestVersions
+
+deploy-test: tools ## Debian packages, images and the Helm chart, for amd64 and arm64
+	@scripts/need lintian qemu-aarch64-static
 	@# All tests there build owr: here it is compiled once for them.
 	for arch in amd64 arm64; do CGO_ENABLED=0 GOARCH=$$arch go build -trimpath -o /dev/null ./cmd/owr; done
-	cd deploy && go test -timeout 20m ./...
+	cd deploy && go test -timeout 20m ./debian ./helm ./image
 
 packages: ## Debian packages and container images for amd64 and arm64, in bin/packages
 	@mkdir -p bin/packages
@@ -154,37 +173,19 @@ compose-test: ## run docker-compose.yml for real and kill its leader; skipped wh
 	  echo "SKIP compose-test: no container engine answers (docker version fails)"; \
 	fi
 
-# The sections of 07_operate.py that CI runs. The others are about the console and its commands, which are not built yet.
+# The scripts and sections of the acceptance kit for what is built, the longest first.
 OPERATE = api import redis metrics access_log deploy stream history
+ACCEPT ?= 05_rooms.py 06_visitors.py 04_http.py 02_cluster.py $(OPERATE:%=07_operate.py:%) 01_main_job.py
 
-# Two scripts at a time: they mostly wait.
-accept: build ## the acceptance kit beside the checkout, where there is one
-	@if [ ! -d ../shared/accept ]; then echo "SKIP accept: there is no acceptance kit beside this checkout"; exit; fi; \
-	scripts/need redis-server python3; kit=../shared/accept/; \
-	scripts/accept bin/owr $(OPERATE:%=$${kit}07_operate.py:%) & other=$$!; \
-	code=0; scripts/accept bin/owr $${kit}01_main_job.py $${kit}02_cluster.py $${kit}04_http.py || code=$$?; \
-	wait $$other || code=$$?; [ $$code -eq 0 ]; \
-	scripts/accept bin/owr $${kit}05_rooms.py & other=$$!; \
-	scripts/accept bin/owr $${kit}06_visitors.py || code=$$?; \
-	wait $$other || code=$$?; [ $$code -eq 0 ]; \
-	MINUTES=$(CHAOS) scripts/accept bin/owr $${kit}03_chaos.py
+accept: build ## the acceptance kit beside the checkout, where there is one; ACCEPT picks scripts
+	@scripts/accept bin/owr $(ACCEPT)
 
-# One step of ci: its name, then how long it took.
-step = @echo "== $@: $(1)"; begun=$$SECONDS; $(MAKE) --no-print-directory $(1) $(2) && echo "== $@: $(1) took $$((SECONDS - begun)) s"
+chaos: build ## the kit's random faults for CHAOS (2) minutes
+	@MINUTES=$(CHAOS) scripts/accept bin/owr 03_chaos.py
 
-ci: ## what CI runs
-	$(call step,build)
-	$(call step,verify)
-	$(call step,vuln)
-	$(call step,sbom)
-	$(call step,lint)
-	$(call step,test)
-	$(call step,race)
-	$(call step,fuzz,FUZZTIME=2s)
-	$(call step,faults-quick)
-	$(call step,mutants,MUTANTS=-quick)
-	$(call step,abuse-quick)
-	$(call step,bench-quick)
-	$(call step,compose-test wire,-j 2 --output-sync=target)
-	$(call step,deploy-test)
-	$(call step,accept)
+ci: tools ## what CI runs
+	@scripts/steps build verify vuln sbom lint apidiff test race faults-quick deploy-quick accept
+
+check-all: tools ## the slow checks that CI leaves out; run it before a release
+	@FUZZTIME=2s MUTANTS=-quick scripts/steps test-full test-drivers secure race-e2e fuzz mutants \
+	  abuse-quick wire deploy-test compose-test chaos bench-quick
