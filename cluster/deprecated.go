@@ -1,3 +1,4 @@
+//nolint:revive // each name is documented at its replacement
 package cluster
 
 import (

@@ -142,9 +142,18 @@ func TestVersions(t *testing.T) {
 		version string
 		day     int
 	}{
-		{"devel", 2}, {"c074682", 3}, {"957c2d8", 4}, {"957c2d8-dirty", 4}, {"1234567", 10},
-		{"v0.0.1-rc.1", 1}, {"1.0.0", 1}, {"v1.2.3-rc.1", 1}, {"v1.2.3", 1},
-		{"v1.2.3-4-gabcdef", 1}, {"v1.2.3-4-gabcdef-dirty", 1}, {"v1.2.4", 1},
+		{"devel", 2},
+		{"c074682", 3},
+		{"957c2d8", 4},
+		{"957c2d8-dirty", 4},
+		{"1234567", 10},
+		{"v0.0.1-rc.1", 1},
+		{"1.0.0", 1},
+		{"v1.2.3-rc.1", 1},
+		{"v1.2.3", 1},
+		{"v1.2.3-4-gabcdef", 1},
+		{"v1.2.3-4-gabcdef-dirty", 1},
+		{"v1.2.4", 1},
 	} {
 		newer := debianVersion(build.version, time.Date(2026, 2, build.day, 0, 0, 0, 0, time.UTC)) + "-1"
 		command(t, "dpkg", "--compare-versions", older, "lt", newer)
