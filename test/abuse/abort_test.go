@@ -123,6 +123,7 @@ func aborts(more ...string) harness.Settings {
 
 // Connections that are aborted at every stage of a request leave nothing behind.
 func TestAborts(t *testing.T) {
+	runsOnce(t)
 	v := attacked(t, 10, aborts())
 	cookie, _ := v.visit()
 	v.aborted(size(3000, 100_000), requests(cookie), func(c net.Conn) net.Conn { return c })
@@ -133,6 +134,7 @@ func TestAborts(t *testing.T) {
 
 // Nor do those that begin with a header of the PROXY protocol, or end in it.
 func TestAbortsOfPROXY(t *testing.T) {
+	runsOnce(t)
 	v := attacked(t, 10, aborts("WR_PROXY_PROTOCOL", "on", "WR_TRUSTED_PROXIES", "127.0.0.0/8"))
 	const v1 = "PROXY TCP4 198.51.100.7 10.0.0.1 12345 80\r\n"
 	const v2 = "\r\n\r\n\x00\r\nQUIT\n\x21\x11\x00\x0c\xc6\x33\x64\x07\x0a\x00\x00\x01\x30\x39\x00\x50"
@@ -150,6 +152,7 @@ func TestAbortsOfPROXY(t *testing.T) {
 
 // Nor do those over TLS, which may also end in the midst of a handshake.
 func TestAbortsOfTLS(t *testing.T) {
+	runsOnce(t)
 	ca := certstest.NewCA(t, "tests of owr")
 	cert, key := ca.Issue(nil, "shop.test").Files(t.TempDir())
 	v := attacked(t, 10, aborts("WR_TLS_CERT", cert, "WR_TLS_KEY", key))

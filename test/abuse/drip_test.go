@@ -33,6 +33,7 @@ const dripper = "OWR_TEST_DRIP"
 // goes on, would be a flood and not slow ones.
 type order struct {
 	Host, Cookie string
+	TLS          bool
 	N            int           // of each kind
 	Pause        time.Duration // between two connections, so that each has a beat of its own
 	Beat         time.Duration // between two bytes of one; slowhttptest has 10 s
@@ -132,6 +133,9 @@ func (k slowKind) attack(o order, ended <-chan struct{}) (closed bool) {
 	defer w.Close()
 	if tcp, ok := w.Conn.(*net.TCPConn); ok && k.drop == "" {
 		_ = tcp.SetReadBuffer(4 << 10) // with a larger one the test only lasts longer
+	}
+	if o.TLS {
+		w.Conn = tlsClient(w.Conn)
 	}
 	from := time.Now()
 	_, err = io.WriteString(w, k.opening)

@@ -5,6 +5,7 @@ package abuse
 
 import (
 	"bufio"
+	"crypto/tls"
 	"errors"
 	"flag"
 	"fmt"
@@ -19,12 +20,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/openwaitingroom/owr/internal/certs/certstest"
 	"github.com/openwaitingroom/owr/test/harness"
 )
 
 var (
-	quick = flag.Bool("quick", false, "attack with a few hundred or thousand")
-	long  = flag.Bool("abuse", false, "attack with up to a hundred thousand: minutes, and 15,000 descriptors")
+	quick   = flag.Bool("quick", false, "attack with a few hundred or thousand")
+	long    = flag.Bool("abuse", false, "attack with up to a hundred thousand: minutes, and 15,000 descriptors")
+	overTLS = flag.Bool("tls", false, "visitors and attackers speak TLS")
 )
 
 func TestMain(m *testing.M) {
@@ -72,6 +75,11 @@ func attacked(t *testing.T, slots int, settings harness.Settings) *victim {
 	asked(t)
 	all := harness.Settings{"WR_MAX_ACTIVE": fmt.Sprint(slots), "WR_ACTIVE_TTL": "600", "WR_QUEUE_ABSENT": "600"}
 	maps.Copy(all, settings)
+	var wrap func(net.Conn) net.Conn
+	if *overTLS {
+		all["WR_TLS_CERT"], all["WR_TLS_KEY"] = certstest.NewCA(t, "tests of owr").Issue(nil, "shop.test").Files(t.TempDir())
+		wrap = tlsClient
+	}
 	l, err := (&net.ListenConfig{Control: ethernet}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -79,7 +87,18 @@ func attacked(t *testing.T, slots int, settings harness.Settings) *victim {
 	n := harness.NewNode(t, "n1", harness.NewOriginOn(t, l).URL, all)
 	n.Start()
 	n.WaitReady()
-	return &victim{Node: n, t: t, host: strings.TrimPrefix(n.URL, "http://")}
+	return &victim{Node: n, t: t, host: strings.TrimPrefix(n.URL, "http://"), wrap: wrap}
+}
+
+// tlsClient speaks TLS to a node that the test has started, whatever its certificate.
+func tlsClient(c net.Conn) net.Conn { return tls.Client(c, &tls.Config{InsecureSkipVerify: true}) }
+
+// runsOnce skips with -tls a test that chooses its own protocol.
+func runsOnce(t *testing.T) {
+	t.Helper()
+	if *overTLS {
+		t.Skip("it runs without -tls")
+	}
 }
 
 func (v *victim) metric(name string) float64 {

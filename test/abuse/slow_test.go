@@ -57,8 +57,8 @@ func TestSlowConnections(t *testing.T) {
 	// As fast as slowhttptest makes them when it is asked to hurry, and twenty times as busy as it
 	// is by default.
 	s := v.besieged(order{N: size(200, 1700), Pause: time.Millisecond, Beat: 500 * time.Millisecond, Patience: 45 * time.Second}, time.Second, 250*time.Millisecond)
-	// A machine that does much else has pauses of its own.
-	if most := max(2*s.quiet, 500*time.Millisecond); s.busy > most {
+	// Only the long form, which is for a quiet machine, judges latency.
+	if most := max(2*s.quiet, 500*time.Millisecond); *long && s.busy > most {
 		t.Errorf("p99 of those inside: %v, want at most %v", s.busy, most)
 	}
 }
@@ -108,7 +108,7 @@ func (v *victim) besieged(o order, before, look time.Duration) (s siege) {
 	})
 	defer measured() // also where the node cannot be asked
 	peak, begun := rss, time.Now()
-	o.Host, o.Cookie = v.host, cookie
+	o.Host, o.Cookie, o.TLS = v.host, cookie, *overTLS
 	attack := v.drip(o)
 	for hungUp, waiting := false, true; waiting; {
 		select {
@@ -207,6 +207,9 @@ func TestPipelineWithoutReading(t *testing.T) {
 	}
 	defer c.Close()
 	_ = c.(*net.TCPConn).SetReadBuffer(4 << 10)
+	if *overTLS {
+		c = tlsClient(c)
+	}
 	one := "GET /big HTTP/1.1\r\nHost: shop.test\r\nCookie: wr_token=" + cookie + "\r\n\r\n"
 	_ = c.SetWriteDeadline(time.Now().Add(30 * time.Second))
 	_, _ = io.WriteString(c, strings.Repeat(one, 10_000)) // fails once the node has hung up
@@ -222,6 +225,7 @@ func TestPipelineWithoutReading(t *testing.T) {
 // With few descriptors and many clients a cluster keeps its leader, and serves again when they have
 // gone.
 func TestFewDescriptors(t *testing.T) {
+	runsOnce(t)
 	asked(t)
 	script := filepath.Join(t.TempDir(), "owr")
 	text := fmt.Sprintf("#!/bin/sh\nulimit -n 256\nexec %s \"$@\"\n", harness.Binary(t))
