@@ -22,7 +22,7 @@ COMPOSE   = $(shell if docker compose version >/dev/null 2>&1; then echo docker 
 # Most packages wait for the processes that they start, so more run at a time than there are
 # processors. The slow ones go first. Results are not cached: Go does not know that they depend on owr.
 TEST = go test -count 1 -vet off -timeout 20m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
-SLOW = ./test ./proxy ./cluster ./test/browser
+SLOW = ./test ./test/browser ./proxy
 # Programs that a few tests need. Without one its tests are skipped; with CI=true they fail.
 TOOLS = redis-server chromium curl fish gcc git groff haproxy libnginx-mod-http-lua nginx node openssl \
         prometheus-redis-exporter promtool python3 systemd-analyze zsh
@@ -78,7 +78,7 @@ simulate: ## the cluster's logic under SEEDS (10000) seeded mixtures of delays, 
 
 bench: bench-tools ## owr next to its baselines: table, bench/results, docs/img; ROWS picks some
 	go build -o bin/bench ./bench
-	bin/bench -rows '$(ROWS)'
+	bin/bench -rows '$(ROWS)' $(if $(ROWS),-into bench/results/full.json)
 
 bench-quick: bench-tools ## what a busy machine can answer of it, in under three minutes
 	go build -o bin/bench ./bench
@@ -105,6 +105,9 @@ abuse: tools ## floods, slow and aborted connections against a real node: minute
 
 abuse-quick: tools ## the same with fewer of them
 	go test -count 1 -v -timeout 10m ./test/abuse -quick
+
+abuse-tls: tools ## the same over TLS
+	go test -count 1 -v -timeout 10m ./test/abuse -quick -tls
 
 mutants: ## seeded faults, one after the other, and which test catches which; MUTANTS=-quick leaves out slow ones
 	@scripts/need redis-server
@@ -188,4 +191,4 @@ ci: tools ## what CI runs
 
 check-all: tools ## the slow checks that CI leaves out; run it before a release
 	@FUZZTIME=2s MUTANTS=-quick scripts/steps test-full test-drivers secure race-e2e fuzz mutants \
-	  abuse-quick wire deploy-test compose-test chaos bench-quick
+	  abuse-quick abuse-tls wire deploy-test compose-test chaos bench-quick

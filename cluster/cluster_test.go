@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"syscall"
@@ -23,6 +24,8 @@ import (
 
 func TestMain(m *testing.M) {
 	testenv.Parallel(8)
+	// Dozens of nodes share this process. With two threads, a busy machine would stall all of them.
+	runtime.GOMAXPROCS(max(8, runtime.GOMAXPROCS(0)))
 	goleak.VerifyTestMain(m)
 }
 
@@ -61,6 +64,21 @@ func sameTables(t *testing.T, c *clustertest.Cluster) queue.Stats {
 		return nil
 	})
 	return first.Rooms[0].Stats
+}
+
+// settledLeader returns the index of the leader, once it has heard from every member.
+func settledLeader(t *testing.T, c *clustertest.Cluster) (leader int) {
+	t.Helper()
+	clustertest.Eventually(t, "the leader reaches everybody", func() error {
+		leader = c.Leader()
+		for _, m := range c.Nodes[leader].Status().Members {
+			if !m.Healthy {
+				return fmt.Errorf("not %s", m.ID)
+			}
+		}
+		return nil
+	})
+	return leader
 }
 
 func TestOneNodeIsACluster(t *testing.T) {
@@ -130,15 +148,7 @@ func TestFollowersHearOfACommitAtOnce(t *testing.T) {
 func TestSpread(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, limits(1)).StartAll()
-	leader := c.Nodes[c.Leader()]
-	clustertest.Eventually(t, "the leader reaches everybody", func() error {
-		for _, m := range leader.Status().Members {
-			if !m.Healthy {
-				return fmt.Errorf("not %s", m.ID)
-			}
-		}
-		return nil
-	})
+	leader := c.Nodes[settledLeader(t, c)]
 	for i := range 40 {
 		d := clustertest.Submit(t, leader, queue.KindArrive, token(i))
 		begun := time.Now()

@@ -107,7 +107,7 @@ func TestRemovedLeaderEnds(t *testing.T) {
 		failed = append(failed, failures(c, i))
 	}
 	c.StartAll()
-	leader := c.Leader()
+	leader := settledLeader(t, c)
 	if err := c.Nodes[leader].RemoveSelf(); err != nil {
 		t.Fatal(err)
 	}

@@ -127,6 +127,12 @@ func TestFoundersThatForgotAGrownCluster(t *testing.T) {
 	c.Stop(2)
 	wipe(t, c, 0)
 	wipe(t, c, 1)
+	clustertest.Eventually(t, "a leader from before steps down", func() error {
+		if c.Nodes[3].IsLeader() || c.Nodes[4].IsLeader() {
+			return errors.New("its lease still runs")
+		}
+		return nil
+	})
 	c.Start(0)
 	c.Start(1)
 	nobodyLeads(t, c, 2*time.Second)

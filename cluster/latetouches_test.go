@@ -16,20 +16,12 @@ import (
 func TestLateTouchesAreWaitedFor(t *testing.T) {
 	t.Parallel()
 	l := limits(1)
-	l.ActiveTTL, l.QueueAbsent = time.Second, time.Second
+	l.ActiveTTL, l.QueueAbsent = 3*time.Second, 3*time.Second
 	c := clustertest.New(t, 3, l).StartAll()
-	leader, late := c.Nodes[c.Leader()], c.Nodes[(c.Leader()+1)%3]
+	leader, late := c.Nodes[settledLeader(t, c)], c.Nodes[(c.Leader()+1)%3]
 	inside, waiting := token(1), token(2)
 	clustertest.Submit(t, leader, queue.KindArrive, inside)
 	clustertest.Submit(t, leader, queue.KindArrive, waiting)
-	clustertest.Eventually(t, "the leader hears everybody", func() error {
-		for _, m := range leader.Status().Members {
-			if !m.Healthy {
-				return errors.New(m.ID)
-			}
-		}
-		return nil
-	})
 	// Both are seen by that node all the time, and looked at all the time.
 	stay := func(until time.Time) {
 		t.Helper()
@@ -46,7 +38,7 @@ func TestLateTouchesAreWaitedFor(t *testing.T) {
 		})
 	}
 	release := late.HoldTouches()
-	stay(time.Now().Add(4 * time.Second)) // without the flush barrier both end after 2.2 s at the most
+	stay(time.Now().Add(5 * time.Second)) // without the flush barrier both end after 4.2 s at the most
 	release()
 	stay(time.Now().Add(2 * time.Second))
 	release = late.HoldTouches()

@@ -188,7 +188,7 @@ func TestTheLeaderIsRemoved(t *testing.T) {
 	c := clustertest.New(t, 3, limits(1))
 	ended := failure(c, 0, 1, 2)
 	c.StartAll()
-	old := c.Leader()
+	old := settledLeader(t, c)
 	term := c.Nodes[old].Status().Term
 	if err := c.Nodes[old].Remove(long(t), c.Configs[old].NodeID); err != nil {
 		t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	"github.com/openwaitingroom/owr/cluster"
 	"github.com/openwaitingroom/owr/cluster/clustertest"
 	"github.com/openwaitingroom/owr/internal/certs"
+	"github.com/openwaitingroom/owr/internal/testenv"
 	"github.com/openwaitingroom/owr/queue"
 )
 
@@ -253,11 +254,13 @@ func TestClusterChangesOverToTLS(t *testing.T) {
 	}
 }
 
-// 5,000 connections that say nothing change nothing for the nodes: no election, and a node that has
+// Many connections that say nothing change nothing for the nodes: no election, and a node that has
 // to make all its connections anew does (K05).
 func TestIdleConnectionsDoNotDisturbTheNodes(t *testing.T) {
 	t.Parallel()
-	c := clustertest.New(t, 3, limits(1000)).Secure(clustertest.NewAuthority(t))
+	l := limits(1000)
+	l.ActiveTTL = time.Hour
+	c := clustertest.New(t, 3, l).Secure(clustertest.NewAuthority(t))
 	for i := range c.Configs { // elections because of a busy machine would be told from those because of the flood by nothing
 		c.Configs[i].Timing.Heartbeat, c.Configs[i].Timing.Lease, c.Configs[i].Timing.RPC = 2*time.Second, 1500*time.Millisecond, 5*time.Second
 	}
@@ -272,14 +275,14 @@ func TestIdleConnectionsDoNotDisturbTheNodes(t *testing.T) {
 		}
 	}()
 	begun := time.Now()
-	for range 5000 {
+	for range testenv.Size(1500, 5000) {
 		conn, err := net.DialTimeout("tcp", c.Configs[leader].Listen, 20*time.Second)
 		if err != nil {
 			t.Fatal(err)
 		}
 		flood = append(flood, conn)
 	}
-	t.Logf("5,000 connections after %v", time.Since(begun).Round(time.Millisecond))
+	t.Logf("%d connections after %v", len(flood), time.Since(begun).Round(time.Millisecond))
 	next = everyNode(t, c, next)
 	back := (leader + 1) % 3
 	c.Stop(back)

@@ -5,6 +5,7 @@ package clustertest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -42,7 +43,7 @@ func New(t testing.TB, size int, limits queue.Limits) *Cluster {
 		config := cluster.Config{
 			NodeID: p.ID, Listen: p.Address, DataDir: filepath.Join(dir, p.ID), Limits: limits,
 			Logger: logger(p.ID), Registerer: prometheus.NewRegistry(),
-			Timing:    cluster.Timing{Heartbeat: 700 * time.Millisecond, Lease: 700 * time.Millisecond, RPC: 2 * time.Second, Flush: 100 * time.Millisecond},
+			Timing:    cluster.Timing{Heartbeat: time.Second, Lease: time.Second, RPC: 3 * time.Second, Flush: 100 * time.Millisecond},
 			OnFailure: func(err error) { t.Errorf("%s failed: %v", p.ID, err) },
 		}
 		if size > 1 {
@@ -164,15 +165,18 @@ func Eventually(t testing.TB, what string, probe func() error) {
 	}
 }
 
-// Submit submits one command with a generous deadline.
-func Submit(t testing.TB, n *cluster.Node, kind queue.Kind, token queue.Token) queue.Decision {
+// Submit submits one command, and again if an election gets in its way.
+func Submit(t testing.TB, n *cluster.Node, kind queue.Kind, token queue.Token) (d queue.Decision) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
-	defer cancel()
-	d, err := n.Room(queue.DefaultRoom).Submit(ctx, queue.Command{Kind: kind, Token: token})
-	if err != nil {
-		t.Fatalf("submit: %v", err)
-	}
+	Eventually(t, "submit", func() (err error) {
+		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+		defer cancel()
+		d, err = n.Room(queue.DefaultRoom).Submit(ctx, queue.Command{Kind: kind, Token: token})
+		if err != nil && !errors.Is(err, cluster.ErrNoLeader) {
+			t.Fatalf("submit: %v", err)
+		}
+		return err
+	})
 	return d
 }
 

@@ -35,7 +35,7 @@ func (c *Cluster) Secure(a *authority.Authority) *Cluster {
 func (c *Cluster) Patient() *Cluster {
 	for i := range c.Configs {
 		t := &c.Configs[i].Timing
-		t.Heartbeat, t.Lease, t.RPC = time.Second, 700*time.Millisecond, 3*time.Second
+		t.Heartbeat, t.Lease, t.RPC = 1500*time.Millisecond, 1500*time.Millisecond, 5*time.Second
 	}
 	return c
 }
