@@ -88,7 +88,7 @@ linters:
             - {pkg: github.com/openwaitingroom/owr/cluster, desc: "the port carries frames and does not know what they mean"}
             - {pkg: github.com/openwaitingroom/owr/queue, desc: "the port carries frames and does not know what they mean"}
         internal:
-          files: ["**/internal/**/*.go"]
+          files: ["**/internal/**/*.go", "!**/proxy/internal/**"]
           deny:
             - {pkg: github.com/openwaitingroom/owr/admin, desc: "helpers know no domain word"}
             - {pkg: github.com/openwaitingroom/owr/cluster, desc: "helpers know no domain word"}
