@@ -96,10 +96,10 @@
 //     because a snapshot does not keep it (I7).
 //   - A long request without a cookie is noted as KindStay, which confirms nobody. With a touch,
 //     every first visit to a slow origin would confirm itself.
-//   - Polls are noted as KindAsk, which ends no reservation. A poll from before the claim may commit
+//   - Polls are noted as KindAsk, which ends no reservation. A poll sent before the claim may land
 //     after it, so only a request for a page shows that the visitor has got the answer.
 //   - KindExtend carries the sum of all extensions, so that a command sent twice counts once.
-//   - KindMoment names a time and not a mode, so it is safe beside an operator's change in any order.
+//   - KindMoment names a time and not a mode, so it cannot race with an operator's change.
 //   - A site that is down shuts the room unless a mode is set meanwhile. An earlier mode does not
 //     count, or "normal" from the start of a sale would admit visitors to a dead site.
 //   - Estimates use the time for which slots were held, not the speed of the queue. A new cap then

@@ -51,7 +51,7 @@ const pageHead = `# Metrics
 ` + "`GET /metrics`" + ` on the admin listener serves these in the Prometheus format.
 [What to watch](operations.md#what-to-watch) picks the important ones.
 
-Metrics of disabled features are absent, and some labelled counters appear with their first event.
+Metrics of disabled features are absent, and some labeled counters appear with their first event.
 Histograms also have native buckets, for scrapers that ask for protobuf.
 `
 
