@@ -12,7 +12,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/openwaitingroom/owr/internal/testenv"
+	"github.com/openwaitingroom/owr/deploy/internal/testenv"
 )
 
 func read(t *testing.T, path string, into any) string {

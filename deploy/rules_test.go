@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/openwaitingroom/owr/internal/testenv"
+	"github.com/openwaitingroom/owr/deploy/internal/testenv"
 )
 
 const runbooks = "https://github.com/openwaitingroom/owr/blob/main/docs/runbooks/"

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/openwaitingroom/owr/deploy/internal/build"
-	"github.com/openwaitingroom/owr/internal/testenv"
+	"github.com/openwaitingroom/owr/deploy/internal/testenv"
 )
 
 func must(t *testing.T, err error) {

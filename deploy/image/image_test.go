@@ -30,7 +30,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/validate"
 
 	"github.com/openwaitingroom/owr/deploy/internal/build"
-	"github.com/openwaitingroom/owr/internal/testenv"
+	"github.com/openwaitingroom/owr/deploy/internal/testenv"
 )
 
 func must(t *testing.T, err error) {

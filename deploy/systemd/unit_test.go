@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/openwaitingroom/owr/internal/testenv"
+	"github.com/openwaitingroom/owr/deploy/internal/testenv"
 )
 
 // systemd-analyze finds what systemd would ignore, and rates what is left to a process that was
