@@ -13,6 +13,7 @@ type verdict struct {
 }
 
 func (v *verdict) Skipf(format string, args ...any) { v.text = "skip: " + fmt.Sprintf(format, args...) }
+
 func (v *verdict) Fatalf(format string, args ...any) {
 	v.text = "fail: " + fmt.Sprintf(format, args...)
 }
