@@ -92,16 +92,35 @@ func (l *loop) accept() {
 
 // welcome refuses a new connection, or gives it to the loop whose turn it is.
 func (l *loop) welcome(fd int, peer netip.Addr) {
-	if refusal := l.Count.Admit(peer, func() bool { return l.freeOne() || l.CloseIdle() }); refusal != nil {
+	to := l.pick()
+	refusal := l.Count.Admit(peer, func() bool {
+		// One loop accepts most connections. It keeps those for which it closes another, or it would
+		// run out of idle ones. It cannot wait for another loop, which frees a place for the next.
+		if l.freeOne() {
+			to = l
+			return true
+		}
+		if l.CloseIdle() {
+			return true
+		}
+		other := to
+		other.post(func() {
+			if other.freeOne() {
+				l.Count.Limited(gate.LimitIdle)
+			}
+		})
+		return false
+	})
+	if refusal != nil {
 		_, _ = sendTo(fd, refusal)
 		_ = syscall.Close(fd)
 		return
 	}
 	l.Work.Add(1) // until the client leaves the loop
-	if to := l.pick(); to == l {
+	if target := to; target == l {
 		l.adopt(fd, Conn{Peer: peer}, l.HeaderTimeout)
 	} else {
-		to.post(func() { to.adopt(fd, Conn{Peer: peer}, to.HeaderTimeout) })
+		target.post(func() { target.adopt(fd, Conn{Peer: peer}, l.HeaderTimeout) })
 	}
 }
 

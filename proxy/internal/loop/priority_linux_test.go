@@ -2,6 +2,8 @@ package loop
 
 import (
 	"net"
+	"net/netip"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -242,4 +244,30 @@ func TestALoopWithoutRoomForWatches(t *testing.T) {
 		t.Error("the next request does not move it")
 	}
 	client.end()
+}
+
+// At the limit, idle connections make way in every loop, though one loop accepts all new ones.
+func TestIdleConnectionsOfAllLoopsMakeWay(t *testing.T) {
+	l := newStand(t, roomtest.New(t, 1), empty)
+	other := must(newLoop(l.Group, 0))
+	defer other.close()
+	defer other.cutOff()
+	l.all, l.Count.Max, l.CloseIdle = append(l.all, other), 4, func() bool { return false }
+	come := func(n int) {
+		for range n {
+			pair := must(syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK, 0))
+			t.Cleanup(func() { syscall.Close(pair[1]) })
+			l.welcome(pair[0], netip.Addr{})
+			other.turn(0)
+		}
+	}
+	come(4)
+	old := slices.Concat(l.idle, other.idle)
+	for _, c := range old {
+		c.idleFrom = c.idleFrom.Add(-time.Minute)
+	}
+	come(10)
+	if len(old) != 4 || slices.ContainsFunc(old, func(c *client) bool { return c.fd >= 0 }) {
+		t.Errorf("not all of %d idle connections have made way", len(old))
+	}
 }
