@@ -187,6 +187,9 @@ func TestDeclaredLengths(t *testing.T) {
 		peak := rss
 		harness.Poll(3*time.Second, func() bool { peak = max(peak, v.rss()); return false })
 		t.Logf("%s, 1,000 times 4 GiB declared: RSS grew by %.1f MiB", name, peak-rss)
+		if *overTLS {
+			rss += 32 // a connection may hold one TLS record of 16 KiB for each direction
+		}
 		if peak-rss > 50 && name == "outside" || peak-rss > 150 {
 			t.Errorf("%s: RSS grew by %.1f MiB", name, peak-rss)
 		}
