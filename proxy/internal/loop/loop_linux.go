@@ -96,7 +96,7 @@ func newLoop(g *Group, number int) (*loop, error) {
 	l := &loop{
 		Group: g, ep: -1, low: -1, ev: -1, pipe: [2]int{-1, -1}, now: time.Now(),
 		meter: g.Dispatcher.LoopMeter(number), streams: g.Push.Streams(false), sites: make(map[*origin.Pool]*site),
-		in: make([]byte, maxRequest), piece: make([]byte, http1.MaxResponseHead+largestPiece),
+		in: make([]byte, maxRequest), piece: make([]byte, headroom+http1.MaxResponseHead+largestPiece),
 	}
 	if err := l.open(); err != nil {
 		l.close()
@@ -234,7 +234,7 @@ func (l *loop) turn(patience int) {
 	l.serve(events)
 	l.pullReady()
 	if rung {
-		l.heed(max(l.budget, 1))
+		l.heed(l.budget)
 	}
 	l.unpark()
 	if low {

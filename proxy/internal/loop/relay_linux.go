@@ -25,6 +25,7 @@ const (
 	firstPiece   = 64 << 10 // with the head
 	smallPiece   = 16 << 10 // for a client whose socket is nearly full
 	largestPiece = 256 << 10
+	headroom     = 1 << 10 // before a piece, for the lines that owr adds to a head
 	// maxUnsent limits what the kernel holds of a long answer before it can send it.
 	maxUnsent = 512 << 10
 )
@@ -109,25 +110,26 @@ func (x *exchange) pull() {
 			return
 		}
 	}
-	have := copy(l.piece, u.partial)
+	have := headroom + copy(l.piece[headroom:], u.partial)
 	n, err := u.read(l.piece[have : have+size])
 	if waits(err) {
 		return
 	}
 	x.heard(n)
-	data := l.piece[:have+n]
+	data := l.piece[headroom : have+n]
 	switch l.out = l.out[:0]; {
 	case err == nil && x.state == asking:
 		data, err = x.answered(data)
 	case errors.Is(err, io.EOF) && x.state == relaying:
 		l.out, err = x.relay.AppendEnd(l.out)
 	}
+	out := l.out
 	if err == nil && x.state == relaying {
-		l.out, data, err = x.relay.Append(l.out, data)
+		out, data, err = x.frame(have+n-len(data), have+n)
 	}
 	if err != nil {
-		if len(l.out) > 0 {
-			_ = x.write(l.out) // the part before the fault
+		if len(out) > 0 {
+			_ = x.write(out) // the part before the fault
 		}
 		x.siteFailed(err)
 		return
@@ -138,7 +140,21 @@ func (x *exchange) pull() {
 		return
 	}
 	x.freeSite()
-	x.wrote(x.write(l.out))
+	x.wrote(x.write(out))
+}
+
+// frame returns loop.out, followed by what the client gets of the body in loop.piece[from:to]. rest
+// is as in BodyRelay.Append. A body with a length stays where it is, and the head goes before it.
+func (x *exchange) frame(from, to int) (out, rest []byte, err error) {
+	l := x.l
+	if n := int(min(x.relay.Verbatim(), int64(to-from))); n > len(l.out) && len(l.out) <= from {
+		x.relay.Skip(n)
+		out = l.piece[from-len(l.out) : from+n]
+		copy(out, l.out)
+		return out, l.piece[from+n : to], nil
+	}
+	l.out, rest, err = x.relay.Append(l.out, l.piece[from:to])
+	return l.out, rest, err
 }
 
 // answered begins loop.out with the head for the client, once data has all of the site's head. It
