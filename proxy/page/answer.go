@@ -99,7 +99,7 @@ type Answer struct {
 // AppendHead appends the head of a, without the empty line at its end.
 func (o *Set) AppendHead(dst []byte, a *Answer, scope via.Scope) []byte {
 	dst = appendStatusLine(dst, a.Status, "")
-	dst = http1.AppendLine(dst, "Date", time.Now().UTC().AppendFormat(nil, http.TimeFormat))
+	dst = append(time.Now().UTC().AppendFormat(append(dst, "Date: "...), http.TimeFormat), "\r\n"...)
 	if a.Kind != "" {
 		dst = http1.AppendLine(dst, "Content-Type", []byte(a.Kind))
 	}
@@ -107,7 +107,7 @@ func (o *Set) AppendHead(dst []byte, a *Answer, scope via.Scope) []byte {
 	case a.Streams:
 		dst = append(dst, "Transfer-Encoding: chunked\r\nX-Accel-Buffering: no\r\n"...) // nginx would keep the events back
 	case a.Status != http.StatusNoContent:
-		dst = http1.AppendLine(dst, "Content-Length", strconv.AppendInt(nil, int64(len(a.Body)), 10))
+		dst = append(appendInt(append(dst, "Content-Length: "...), len(a.Body)), "\r\n"...)
 	}
 	dst = append(dst, "Cache-Control: no-store\r\nVary: Cookie"...)
 	if a.policy != "" {
@@ -125,7 +125,7 @@ func (o *Set) AppendHead(dst []byte, a *Answer, scope via.Scope) []byte {
 		dst = http1.AppendLine(dst, "Refresh", a.refresh)
 	}
 	if a.RetryAfter > 0 {
-		dst = http1.AppendLine(dst, "Retry-After", strconv.AppendInt(nil, int64(a.RetryAfter), 10))
+		dst = append(appendInt(append(dst, "Retry-After: "...), a.RetryAfter), "\r\n"...)
 	}
 	if a.Allow != "" {
 		dst = http1.AppendLine(dst, "Allow", []byte(a.Allow))

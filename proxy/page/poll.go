@@ -42,10 +42,10 @@ func (o *Set) Poll(h *http1.Head, v *gate.Verdict) Answer {
 	case v.Outcome == gate.Works || !version2 && a.Status == 200 && v.Outcome != gate.NoCookies:
 		a.position = o.shown(max(1, v.Position))
 	}
-	body := make([]byte, 0, 512)
+	body := make([]byte, 0, 96)
 	if version2 {
 		p := o.placeOf(v, a.RetryAfter)
-		body = o.appendPlace(body, &p, h)
+		body = o.appendPlace(make([]byte, 0, 512), &p, h)
 	} else {
 		body = appendVersion1(body, &a, v)
 	}
