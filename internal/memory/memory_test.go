@@ -49,7 +49,7 @@ func TestGarbageGrowsWithWhatIsScanned(t *testing.T) {
 	for _, c := range []struct {
 		live, scanned uint64 // MiB
 		want          int
-	}{{0, 0, 100}, {10, 5, 100}, {64, 5, 50}, {600, 5, 20}, {600, 310, 50}, {600, 700, 100}} {
+	}{{0, 0, 400}, {10, 5, 160}, {20, 5, 100}, {64, 5, 50}, {600, 5, 20}, {600, 310, 50}, {600, 700, 100}} {
 		if got := (usage{live: c.live << 20, scanned: c.scanned << 20}).gcPercent(); got != c.want {
 			t.Errorf("%d MiB live, %d scanned: GOGC %d, want %d", c.live, c.scanned, got, c.want)
 		}

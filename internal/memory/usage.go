@@ -30,14 +30,17 @@ const (
 	defaultPercent = 100
 	leastPercent   = 20
 	percentStep    = 10 // each change stops the world for a moment
+	mostPercent    = 400
+	smallGarbage   = 16 << 20
 	leastGarbage   = 32 << 20
 )
 
 // gcPercent returns the GOGC for this heap. Go's default lets the heap double between collections,
 // because it expects their cost to grow with the heap. But a large heap here is mostly tables
 // without pointers, which cost a collection next to nothing. So garbage may grow with the part that
-// is scanned.
+// is scanned. A small heap gets smallGarbage: TLS handshakes would fill it many times a second.
 func (u usage) gcPercent() int {
 	percent := int(min(100*max(u.scanned, leastGarbage)/max(u.live, 1), defaultPercent))
+	percent = max(percent, int(min(100*smallGarbage/max(u.live, 1), mostPercent)))
 	return max(percent-percent%percentStep, leastPercent)
 }
