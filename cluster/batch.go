@@ -26,6 +26,10 @@ const (
 	// retryPause is the pause before a batch is sent again after it met no leader, or one that is
 	// not ready yet.
 	retryPause = 15 * time.Millisecond
+	// After a batch of crowded submissions or more, the next one gathers for gatherPause. A commit
+	// costs the same system calls whatever its size, so fewer commits leave more CPU for requests.
+	crowded     = 32
+	gatherPause = 4 * time.Millisecond
 )
 
 // A submission holds commands of one room that belong together, and where the outcome goes. With a
@@ -223,6 +227,9 @@ func (b *batcher) run(ctx context.Context) {
 		decisions, err := b.send(ctx, sections)
 		if err == nil {
 			answer(batch, decisions)
+			if len(batch) >= crowded && len(batch) < maxEntry/2 {
+				time.Sleep(gatherPause)
+			}
 			continue
 		}
 		if !errors.Is(err, errNotLeader) {

@@ -91,7 +91,7 @@ func TestCommandsGatherWhileABatchIsOnItsWay(t *testing.T) {
 		if len(d.batches) > 3 {
 			t.Errorf("100 commands took %d batches", len(d.batches))
 		}
-		if took := time.Since(begun); took > 9*time.Millisecond {
+		if took := time.Since(begun); took > 9*time.Millisecond+2*gatherPause {
 			t.Errorf("they took %v, a batch takes 3 ms", took)
 		}
 	})
@@ -109,6 +109,21 @@ func TestAnIdlePipeWaitsForNothing(t *testing.T) {
 			t.Errorf("it took %v, the commit takes 1 ms", took)
 		}
 	})
+}
+
+func TestOnlyACrowdMakesTheNextBatchGather(t *testing.T) {
+	for size, want := range map[int]time.Duration{crowded - 1: 0, crowded: gatherPause} {
+		synctest.Test(t, func(t *testing.T) {
+			b := (&desk{}).batcher(t)
+			crowd := slices.Repeat([]section{{queue.DefaultRoom, []queue.Command{arrive(1)}}}, size)
+			begun := time.Now()
+			_, first := b.submitAll(t.Context(), crowd)
+			_, second := b.submit(t.Context(), queue.DefaultRoom, arrive(2))
+			if got := time.Since(begun); first != nil || second != nil || got != want {
+				t.Errorf("after %d submissions the next waited %v (%v, %v), want %v", size, got, first, second, want)
+			}
+		})
+	}
 }
 
 func TestABatchOfUnknownFateIsSentAgain(t *testing.T) {
