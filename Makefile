@@ -187,8 +187,8 @@ chaos: build ## the kit's random faults for CHAOS (2) minutes
 	@MINUTES=$(CHAOS) scripts/accept bin/owr 03_chaos.py
 
 ci: tools ## what CI runs
-	@scripts/steps build verify vuln sbom lint apidiff test race faults-quick deploy-quick accept
+	@scripts/steps build verify vuln sbom lint apidiff test test-drivers race faults-quick deploy-quick accept
 
 check-all: tools ## the slow checks that CI leaves out; run it before a release
-	@FUZZTIME=2s MUTANTS=-quick scripts/steps test-full test-drivers secure race-e2e fuzz mutants \
+	@FUZZTIME=2s MUTANTS=-quick scripts/steps test-full secure race-e2e fuzz mutants \
 	  abuse-quick abuse-tls wire deploy-test compose-test chaos bench-quick
