@@ -41,7 +41,7 @@ func TestBadHeadersAreNamed(t *testing.T) {
 			s := serve(t, room, rawOrigin(t, answers(status+c.lines+rest, false)), nil)
 			_, cookie := room.Active(t)
 			ways := 0
-			for method, body := range map[string]string{"GET": "", "HEAD": "", "POST": "abc"} { // by the fast path or a loop, and by fasthttp
+			for method, body := range map[string]string{"GET": "", "HEAD": "", "POST": "abc"} {
 				if r := s.askBody(method, "/", body, "Cookie: "+cookie); r.StatusCode != 502 {
 					t.Errorf("%s: got %d", method, r.StatusCode)
 				}

@@ -51,7 +51,7 @@ func TestBinding(t *testing.T) {
 		if first.StatusCode != 200 || first.ours() == "" || !strings.Contains(first.Header.Get("Cache-Control"), "private") {
 			t.Fatalf("%s: the first visit: %d %v", c.bind, first.StatusCode, first.Header)
 		}
-		for range 3 { // the fast path and the loops alike
+		for range 3 {
 			r := s.ask("GET", "/", append(place(c.from, c.agent), "Cookie: "+cookieOf(first))...)
 			if got := r.StatusCode == 200; got != c.taken {
 				t.Errorf("%s from %s with %.20s: taken: got %v, want %v", c.bind, c.from, c.agent, got, c.taken)

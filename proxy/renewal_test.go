@@ -60,7 +60,7 @@ func TestAnOldCookieIsRenewed(t *testing.T) {
 		lines  []string
 	}{
 		{"inside", inside, "GET", "/", nil},
-		{"inside, by a method that is not for the fast path", inside, "POST", "/", nil},
+		{"inside, by POST", inside, "POST", "/", nil},
 		{"inside, by a poll", inside, "GET", gate.PathCheck, nil},
 		{"in line, by a poll", waiting, "GET", gate.PathCheck, nil},
 		{"in line, by a navigation", waiting, "GET", "/", []string{"Accept: text/html"}},

@@ -24,7 +24,7 @@ func requestsAreCounted(t *testing.T, change func(*Config)) {
 		method, path string
 		want         int
 	}{
-		{"GET", "/", 200}, // a loop, or the fast path
+		{"GET", "/", 200},
 		{"POST", "/", 200},
 		{"GET", "/wr_check", 302},
 		{"GET", "/wr_healthcheck", 200},

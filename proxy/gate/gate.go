@@ -30,9 +30,8 @@ func (g *Gate) PageElsewhere(h *http1.Head, from *via.Sender) bool {
 }
 
 // A Gate decides which requests may pass. It never waits and sends nothing: it answers each
-// question with a step. The code that serves the client (the driver) carries the step out. There
-// are two kinds of driver. A goroutine waits where a step says so (decide). An event loop comes
-// back later (exchange_linux.go). This way the order of the checks is written once, here.
+// question with a step, which the dispatcher has a driver carry out. This way the order of the
+// checks is written once, here.
 //
 // Any number of goroutines may call it.
 type Gate struct {

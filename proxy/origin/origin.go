@@ -427,6 +427,8 @@ func (o *Pool) newConn(raw, conn net.Conn, born time.Time) *Conn {
 
 // Adopt takes over a connection from an event loop, with the bytes that the loop has read and not
 // forwarded. originConns counts the connection already.
+//
+// Deprecated: event loops finish the requests that they begin.
 func (o *Pool) Adopt(conn net.Conn, born time.Time, unread []byte) *Conn {
 	c := o.newConn(conn, conn, born)
 	c.unread = append(c.unread, unread...)
