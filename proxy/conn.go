@@ -353,7 +353,8 @@ type clientConns struct {
 	all map[*clientConn]struct{}
 }
 
-// rename counts a connection for another address from now on, or returns the answer that refuses it.
+// rename counts a connection for another address from now on, or returns the answer that refuses
+// it.
 func (cs *clientConns) rename(c *clientConn, peer netip.Addr) (refusal []byte) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()

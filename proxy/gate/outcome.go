@@ -35,7 +35,8 @@ var meanings = [outcomes]meaning.Of{
 	Waits:     {Name: "queued", Word: "waiting", Code: "queued", Poll: meaning.Waiting},
 	Called:    {Name: "released", Word: "released", Poll: meaning.Called, Retry: meaning.AsFirst},
 	Away:      {Name: "away", Word: "away", Poll: meaning.Waiting},
-	// A page without a cookie cannot wait for a place. It polls to find out whether cookies work now.
+	// A page without a cookie cannot wait for a place. It polls to find out whether cookies work
+	// now.
 	NoCookies: {Name: "no_cookies", Word: "no_cookies", Retry: 60},
 	Works: {
 		Name: "challenged", Word: "waiting", Code: "queued", Poll: meaning.Waiting, Retry: meaning.AfterWork,

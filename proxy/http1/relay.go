@@ -7,8 +7,8 @@ import (
 )
 
 // A BodyRelay is a BodyReader for a caller that cannot wait. It takes the body of a response in
-// pieces of any size, and frames it for a client of HTTP/1.1: a body of unknown length becomes whole
-// chunks, without extensions or a trailer.
+// pieces of any size, and frames it for a client of HTTP/1.1: a body of unknown length becomes
+// whole chunks, without extensions or a trailer.
 type BodyRelay struct {
 	length int64 // as in Response.Length
 	left   int64 // bytes left of the body, or of the current chunk

@@ -1,7 +1,7 @@
-// Package dispatch decides what becomes of a request: owr answers it, the site gets it, or it waits.
-// The package owns the rooms, owr's own paths, the bypass rules, the order of the gate's steps and
-// the record of each request. It knows no socket: a driver moves the bytes, and carries out each
-// Step of a Request.
+// Package dispatch decides what becomes of a request: owr answers it, the site gets it, or it
+// waits. The package owns the rooms, owr's own paths, the bypass rules, the order of the gate's
+// steps and the record of each request. It knows no socket: a driver moves the bytes, and carries
+// out each Step of a Request.
 package dispatch
 
 import (
@@ -80,7 +80,8 @@ func (d *Dispatcher) CountLimit(why gate.Limit) { d.Rooms()[0].Gate.CountLimit(w
 // CountRefusal counts a client that is refused before it has sent a request.
 func (d *Dispatcher) CountRefusal() { d.refused.Inc() }
 
-// Watch looks after the sites of all rooms, and after those who wait there, until closing is closed.
+// Watch looks after the sites of all rooms, and after those who wait there, until closing is
+// closed.
 func (d *Dispatcher) Watch(closing <-chan struct{}) {
 	d.cfg.Go(func(context.Context) { d.Rooms()[0].Gate.Watch(closing) })
 	ticker := time.NewTicker(time.Second)

@@ -24,7 +24,8 @@ func (r *Request) MayRepeat(reused bool) bool {
 
 // AppendResponse appends the head that the client gets of the site's answer, with the visitor's
 // cookie where one is due. It records the answer and carries out the site's commands, so a driver
-// calls it once. A body of unknown length goes in chunks, or to HTTP/1.0 until the connection closes.
+// calls it once. A body of unknown length goes in chunks, or to HTTP/1.0 until the connection
+// closes.
 func (r *Request) AppendResponse(dst []byte, of *http1.Response, closes bool) []byte {
 	room := r.Room
 	r.Rec.Answers(of.Status, r.rule != nil)

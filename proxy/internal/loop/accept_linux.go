@@ -94,8 +94,9 @@ func (l *loop) accept() {
 func (l *loop) welcome(fd int, peer netip.Addr) {
 	to := l.pick()
 	refusal := l.Count.Admit(peer, func() bool {
-		// One loop accepts most connections. It keeps those for which it closes another, or it would
-		// run out of idle ones. It cannot wait for another loop, which frees a place for the next.
+		// One loop accepts most connections. It keeps those for which it closes another, or it
+		// would run out of idle ones. It cannot wait for another loop, which frees a place for the
+		// next.
 		if l.freeOne() {
 			to = l
 			return true

@@ -12,8 +12,8 @@ import (
 	"github.com/openwaitingroom/owr/proxy/page"
 )
 
-// A client is a client's connection while a loop has it. It is in loop.idle, or in loop.busy with an
-// exchange, or has a stream.
+// A client is a client's connection while a loop has it. It is in loop.idle, or in loop.busy with
+// an exchange, or has a stream.
 type client struct {
 	socket
 	peer       netip.Addr
@@ -105,7 +105,8 @@ func (c *client) arrived(in []byte, have int) bool {
 	if c.x == nil {
 		size := headSize(in, have)
 		if size == 0 && len(in) < min(len(l.in), l.MaxHeader) {
-			// A slow head costs only its own bytes here, and elsewhere a goroutine with its buffers.
+			// A slow head costs only its own bytes here, and elsewhere a goroutine with its
+			// buffers.
 			if last := l.now.Add(l.HeaderTimeout); have == 0 && last.Before(c.deadline) {
 				c.deadline = last
 			}

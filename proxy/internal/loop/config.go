@@ -1,14 +1,15 @@
-// Package loop serves common requests on a few threads with epoll, as nginx does. It is the fast one
-// of the proxy's two drivers, and exists on Linux only. Package dispatch decides; the loops move
-// bytes.
+// Package loop serves common requests on a few threads with epoll, as nginx does. It is the fast
+// one of the proxy's two drivers, and exists on Linux only. Package dispatch decides; the loops
+// move bytes.
 //
 // A goroutine for each connection has three costs: reads that find nothing yet, checks whether the
 // site's connection is still silent, and two passes through the scheduler. Also, a connection in a
 // loop has no buffers between two requests.
 //
-// A loop takes a request of HTTP/1.1 that has arrived whole, and serves it to the end of its answer.
-// It hands the connection to the other driver before any other request begins, and gets it back
-// afterwards. TLS handshakes run on goroutines; the loop then runs the tls.Conn over its own socket.
+// A loop takes a request of HTTP/1.1 that has arrived whole, and serves it to the end of its
+// answer. It hands the connection to the other driver before any other request begins, and gets it
+// back afterwards. TLS handshakes run on goroutines; the loop then runs the tls.Conn over its own
+// socket.
 package loop
 
 import (

@@ -13,8 +13,8 @@ import (
 	"github.com/openwaitingroom/owr/queue"
 )
 
-// An exchange is one request with its answer. Each of its steps runs when an event says that it can,
-// and returns without waiting. A loop uses an exchange again, with its buffers.
+// An exchange is one request with its answer. Each of its steps runs when an event says that it
+// can, and returns without waiting. A loop uses an exchange again, with its buffers.
 type exchange struct {
 	dispatch.Request
 	progress
@@ -222,7 +222,8 @@ func (x *exchange) sweep() {
 	}
 }
 
-// halfClosed notes that the client has closed its sending side. It may still read: see conns.Ending.
+// halfClosed notes that the client has closed its sending side. It may still read: see
+// conns.Ending.
 func (x *exchange) halfClosed() {
 	x.ending.See(x.l.now)
 	x.lookAt = x.l.now.Add(conns.EndGrace)

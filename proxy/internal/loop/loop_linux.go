@@ -23,7 +23,8 @@ import (
 // Visitors inside come first. A second epoll instance, of low priority, watches the other clients,
 // including those that have not yet said who they are. A turn looks at it last, and reads all
 // requests from there. But a turn that also has visitors inside to serve takes only a few requests
-// of the others, and parks the rest. So in an overload those wait, and visitors inside do not notice.
+// of the others, and parks the rest. So in an overload those wait, and visitors inside do not
+// notice.
 //
 // Only the loop's own goroutine may use the fields, except for those that mu guards.
 type loop struct {

@@ -18,7 +18,8 @@ import (
 
 // This file holds the way of a request to the site, and that of any answer to the client. An answer
 // moves one piece in a turn, so a download does not hold up the other clients of its loop. The site
-// is read only while the client's socket takes everything, so a slow reader costs one piece at most.
+// is read only while the client's socket takes everything, so a slow reader costs one piece at
+// most.
 
 // The sizes of pieces, in bytes.
 const (
@@ -223,8 +224,8 @@ func (x *exchange) heard(n int) {
 	x.Presence.Beat()
 }
 
-// freeSite gives up the site's connection if the answer has ended. That comes before the last write,
-// because the client may send its next request at once.
+// freeSite gives up the site's connection if the answer has ended. That comes before the last
+// write, because the client may send its next request at once.
 func (x *exchange) freeSite() {
 	if !x.relay.Ended {
 		return

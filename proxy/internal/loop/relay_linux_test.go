@@ -9,7 +9,8 @@ import (
 	"github.com/openwaitingroom/owr/proxy/roomtest"
 )
 
-// A client that reads nothing costs one piece, and the site is not read on. It gets every byte later.
+// A client that reads nothing costs one piece, and the site is not read on. It gets every byte
+// later.
 func TestBackPressure(t *testing.T) {
 	long := make([]byte, 16<<20)
 	rand.NewChaCha8([32]byte{}).Read(long)
