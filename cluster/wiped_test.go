@@ -202,6 +202,7 @@ func TestWipedVoterThatJoinedDoesNotVote(t *testing.T) {
 	nobodyLeads(t, c, 2*time.Second)
 
 	c.Start(first)
+	clustertest.Eventually(t, "the two that remember have a leader", c.Nodes[first].Ready)
 	if err := c.Nodes[first].Remove(long(t), "n3"); err != nil {
 		t.Fatal(err)
 	}
