@@ -298,7 +298,12 @@ func TestFewHandshakesComputeAtOnce(t *testing.T) {
 	}, func(s *Server) { s.turns = flow.NewTurns(2, 6) })
 	var wg sync.WaitGroup
 	var served, refused atomic.Int32
-	for range 12 {
+	open := sync.OnceFunc(func() { close(gate) })
+	defer open()
+	for i := range 12 {
+		if i == 2 { // a hello may take two reads, and a handshake that has begun is never refused
+			eventually(t, "two compute", func() bool { return now.Load() == 2 })
+		}
 		wg.Go(func() {
 			c, err := tls.Dial("tcp", s.addr, clientTLS())
 			if err != nil {
@@ -312,7 +317,7 @@ func TestFewHandshakesComputeAtOnce(t *testing.T) {
 	eventually(t, "two compute, six wait, four are refused", func() bool {
 		return now.Load() == 2 && waitingTurns(s) == 6 && refused.Load() == 4
 	})
-	close(gate)
+	open()
 	wg.Wait()
 	if most.Load() > 2 || served.Load() != 8 || s.handshakes(handshakeCrowded) != 4 {
 		t.Errorf("%d at once; %d served, %d refused for the crowd", most.Load(), served.Load(), s.handshakes(handshakeCrowded))
