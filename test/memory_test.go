@@ -15,7 +15,7 @@ import (
 // queue has run out, newcomers are accepted again, although the table keeps its memory.
 func TestNodeNearItsMemoryLimit(t *testing.T) {
 	t.Parallel()
-	node := harness.NewNode(t, "n1", harness.NewOrigin(t).URL, harness.Settings{"WR_MAX_ACTIVE": "1", "GOMEMLIMIT": "64MiB"})
+	node := harness.NewNode(t, "n1", harness.NewOrigin(t).URL, harness.Settings{"WR_MAX_ACTIVE": "1", "WR_ACTIVE_TTL": "600", "GOMEMLIMIT": "64MiB"})
 	node.Start()
 	node.WaitReady()
 	browser := func() *harness.Browser { return harness.NewBrowser(t, func(harness.Event) {}) }
