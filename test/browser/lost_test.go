@@ -125,6 +125,7 @@ func TestPageOfAVisitorThatWasInside(t *testing.T) {
 		shows(t, ctx, "/first", "/first")
 		do(t, ctx, chromedp.Navigate(r.node.URL+"/second")) // brings its cookie
 		shows(t, ctx, "/second", "/second")
+		do(t, ctx, chromedp.Navigate("about:blank")) // a late request for the icon would get the news
 		other := harness.NewBrowser(t, nil)
 		harness.WaitFor(t, "its time has passed, and somebody else is inside", patience, func() bool { return other.Visit(r.node, "/").Outcome == harness.Inside })
 		if !scripts {
