@@ -203,7 +203,8 @@ func (s *Server) accept(l net.Listener) error {
 
 func (s *Server) serveConn(conn net.Conn) {
 	c := newClientConn(s, conn, via.PeerAddr(conn.RemoteAddr()))
-	if refusal := s.count.Admit(c.peer, s.closeIdle); refusal != nil {
+	if why, ok := s.count.Admit(c.peer, s.closeIdle); !ok {
+		refusal := s.count.Refuse(why)
 		// Over TLS, this answer would cost a handshake, and the limit is there to save that cost.
 		if s.tls == nil {
 			_ = conn.SetWriteDeadline(time.Now().Add(time.Second))

@@ -36,19 +36,18 @@ type Count struct {
 	open int
 }
 
-// Admit counts a new connection until Release, or returns the answer that refuses it. At the limit
-// of the node it calls closeIdle, which reports whether it has closed another connection.
-func (c *Count) Admit(peer netip.Addr, closeIdle func() bool) (refusal []byte) {
-	why, ok := c.admit(peer)
+// Admit counts a new connection until Release, or returns the limit that is in its way. At the
+// limit of the node it calls closeIdle, which reports whether it has closed another connection.
+func (c *Count) Admit(peer netip.Addr, closeIdle func() bool) (why gate.Limit, ok bool) {
+	why, ok = c.admit(peer)
 	if !ok && why == gate.LimitConns && closeIdle() {
 		c.Limited(gate.LimitIdle)
 		why, ok = c.admit(peer)
 	}
-	if !ok {
-		return c.refuse(why)
+	if ok {
+		c.Gauge.Inc()
 	}
-	c.Gauge.Inc()
-	return nil
+	return why, ok
 }
 
 func (c *Count) admit(peer netip.Addr) (gate.Limit, bool) {
@@ -69,7 +68,7 @@ func (c *Count) Rename(from, to netip.Addr) (refusal []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.fullLocked(to) {
-		return c.refuse(gate.LimitAddress)
+		return c.Refuse(gate.LimitAddress)
 	}
 	c.addLocked(from, -1)
 	c.addLocked(to, 1)
@@ -116,7 +115,8 @@ func (c *Count) addLocked(peer netip.Addr, n int) {
 	}
 }
 
-func (c *Count) refuse(why gate.Limit) []byte {
+// Refuse records that a limit has stopped a connection, and returns the answer for it.
+func (c *Count) Refuse(why gate.Limit) []byte {
 	c.Limited(why)
 	if why == gate.LimitAddress {
 		return tooManyOfAddress

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"net/netip"
+	"slices"
 	"syscall"
 	"time"
 
@@ -80,7 +81,7 @@ func (l *loop) accept() {
 				break
 			}
 			if err == nil {
-				l.welcome(fd, addrOf(from))
+				l.welcome(fd, addrOf(from), l)
 			} else if !errors.Is(err, syscall.ECONNABORTED) && !errors.Is(err, syscall.EINTR) {
 				l.ignore()
 				l.cannotAccept(err)
@@ -90,31 +91,19 @@ func (l *loop) accept() {
 	}
 }
 
-// welcome refuses a new connection, or gives it to the loop whose turn it is.
-func (l *loop) welcome(fd int, peer netip.Addr) {
+// welcome refuses a new connection that first has accepted, or gives it to the loop whose turn it
+// is. At the limit it goes from loop to loop, and stays with the one that closes an idle one for it.
+func (l *loop) welcome(fd int, peer netip.Addr, first *loop) {
 	to := l.pick()
-	refusal := l.Count.Admit(peer, func() bool {
-		// One loop accepts most connections. It keeps those for which it closes another, or it
-		// would run out of idle ones. It cannot wait for another loop, which frees a place for the
-		// next.
-		if l.freeOne() {
-			to = l
-			return true
-		}
-		if l.CloseIdle() {
-			return true
-		}
-		other := to
-		other.post(func() {
-			if other.freeOne() {
-				l.Count.Limited(gate.LimitIdle)
-			}
-		})
-		return false
+	why, ok := l.Count.Admit(peer, func() bool {
+		to = l
+		return l.freeOne() || l == first && l.CloseIdle()
 	})
-	if refusal != nil {
-		_, _ = sendTo(fd, refusal)
-		_ = syscall.Close(fd)
+	if !ok {
+		if why != gate.LimitConns || !l.passOn(fd, peer, first) {
+			_, _ = sendTo(fd, l.Count.Refuse(why)) // it is closed either way
+			_ = syscall.Close(fd)
+		}
 		return
 	}
 	l.Work.Add(1) // until the client leaves the loop
@@ -123,6 +112,25 @@ func (l *loop) welcome(fd int, peer netip.Addr) {
 	} else {
 		target.post(func() { target.adopt(fd, Conn{Peer: peer}, l.HeaderTimeout) })
 	}
+}
+
+// maxPassing bounds the connections between two loops, whose descriptors no limit counts.
+const maxPassing = 16
+
+// passOn has the next loop welcome a connection, and reports whether it will.
+func (l *loop) passOn(fd int, peer netip.Addr, first *loop) bool {
+	next := l.all[(slices.Index(l.all, l)+1)%len(l.all)]
+	if next == first || l == first && l.passing.Load() >= maxPassing {
+		return false
+	}
+	l.passing.Add(1)
+	l.Work.Add(1) // so next has not ended
+	next.post(func() {
+		defer l.Work.Done()
+		defer l.passing.Add(-1)
+		next.welcome(fd, peer, first)
+	})
+	return true
 }
 
 // adopt makes the loop serve a client through fd. wait is how long its next request may take to

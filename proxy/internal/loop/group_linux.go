@@ -18,6 +18,7 @@ type Group struct {
 	Config
 	all     []*loop
 	next    atomic.Uint32 // which loop gets the next client
+	passing atomic.Int32  // see passOn
 	running sync.WaitGroup
 }
 

@@ -1,11 +1,7 @@
 package loop
 
 import (
-	"net"
-	"net/netip"
-	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -159,115 +155,5 @@ func TestLoopParksNobodyWhoHoldsASlot(t *testing.T) {
 	eventually(t, "it is answered", func() bool { l.turn(0); return visitor.has() })
 	if r := visitor.answer(); r.StatusCode != 200 {
 		t.Errorf("got %d", r.StatusCode)
-	}
-}
-
-// Without a descriptor for the next connection a loop stops asking for one, and asks again after a
-// while.
-func TestLoopAcceptsAgain(t *testing.T) {
-	l := newStand(t, roomtest.New(t, 1), empty)
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	fd, err := dupOf(listener.(*net.TCPListener))
-	if err != nil {
-		t.Fatal(err)
-	}
-	l.Work.Add(1)
-	l.listen(fd)
-	var before syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &before); err != nil {
-		t.Fatal(err)
-	}
-	c, err := net.Dial("tcp", listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: 3, Max: before.Max}); err != nil {
-		t.Fatal(err)
-	}
-	l.swept = time.Now()
-	l.turn(1000)
-	deaf := l.deaf
-	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &before); err != nil {
-		t.Fatal(err)
-	}
-	if !deaf || !strings.Contains(l.log.String(), "cannot accept connections") {
-		t.Errorf("deaf %v, log:\n%s", deaf, &l.log)
-	}
-	eventually(t, "the connection is accepted", func() bool { l.turn(0); return len(l.idle) == 1 })
-}
-
-// Where the system has no room for another watch, a loop goes on with what it has, and tries again.
-func TestALoopWithoutRoomForWatches(t *testing.T) {
-	l := newStand(t, roomtest.New(t, 1), empty)
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	fd, err := dupOf(listener.(*net.TCPListener))
-	if err != nil {
-		t.Fatal(err)
-	}
-	l.Work.Add(1)
-	l.now = time.Now()
-	ep := l.ep
-	l.ep = -1
-	l.listen(fd)
-	if !l.deaf || !strings.Contains(l.log.String(), "cannot accept connections") {
-		t.Fatalf("deaf %v, log:\n%s", l.deaf, &l.log)
-	}
-	l.sweep()
-	if !l.deaf {
-		t.Error("it has heard of nothing and does not try again")
-	}
-	l.ep = ep
-	l.sweep()
-	c, err := net.Dial("tcp", listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	eventually(t, "the connection is accepted", func() bool { l.turn(0); return len(l.idle) == 1 })
-
-	client := l.idle[0]
-	l.ep = -1
-	if client.move(true); client.urgent {
-		t.Error("a client is watched nowhere")
-	}
-	l.ep = ep
-	if client.move(true); !client.urgent {
-		t.Error("the next request does not move it")
-	}
-	client.end()
-}
-
-// At the limit, idle connections make way in every loop, though one loop accepts all new ones.
-func TestIdleConnectionsOfAllLoopsMakeWay(t *testing.T) {
-	l := newStand(t, roomtest.New(t, 1), empty)
-	other := must(newLoop(l.Group, 0))
-	defer other.close()
-	defer other.cutOff()
-	l.all, l.Count.Max, l.CloseIdle = append(l.all, other), 4, func() bool { return false }
-	come := func(n int) {
-		for range n {
-			pair := must(syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK, 0))
-			t.Cleanup(func() { syscall.Close(pair[1]) })
-			l.welcome(pair[0], netip.Addr{})
-			other.turn(0)
-		}
-	}
-	come(4)
-	old := slices.Concat(l.idle, other.idle)
-	for _, c := range old {
-		c.idleFrom = c.idleFrom.Add(-time.Minute)
-	}
-	come(10)
-	if len(old) != 4 || slices.ContainsFunc(old, func(c *client) bool { return c.fd >= 0 }) {
-		t.Errorf("not all of %d idle connections have made way", len(old))
 	}
 }

@@ -105,7 +105,7 @@ func (s *stand) comes() *visitor {
 	near := must(listener.Accept())
 	defer near.Close()
 	fd := must(dupOf(near.(*net.TCPConn)))
-	s.welcome(fd, netip.Addr{})
+	s.welcome(fd, netip.Addr{}, s.loop)
 	return &visitor{far, bufio.NewReader(far), s.files[fd].client}
 }
 
