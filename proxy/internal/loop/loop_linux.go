@@ -49,6 +49,7 @@ type loop struct {
 	parked     []*exchange // the oldest first
 	ready      []*exchange // their sites have more to read; the oldest first
 	spare      []*exchange
+	outbox     outbox
 	streams    *push.Streams
 	told       time.Time // the beat at which all that was due to the streams was sent
 	sites      map[*origin.Pool]*site
@@ -214,7 +215,7 @@ func (l *loop) patience() int {
 // only outside the passes over events, so no event reaches the wrong one.
 func (l *loop) turn(patience int) {
 	events := take(l.ep, l.inside[:], patience)
-	l.now, l.budget = time.Now(), maxEvents
+	l.now, l.budget, l.outbox.open = time.Now(), maxEvents, true
 	// Sites come first. A connection may have been closed by its site, or may carry bytes that
 	// nobody asked for. It must be gone before a client's request in the same turn takes it.
 	rung, low, knocked := false, false, false
@@ -233,7 +234,9 @@ func (l *loop) turn(patience int) {
 		}
 	}
 	l.serve(events)
+	l.outbox.flush()
 	l.pullReady()
+	l.outbox.open = true
 	if rung {
 		l.heed(l.budget)
 	}
@@ -241,6 +244,7 @@ func (l *loop) turn(patience int) {
 	if low {
 		l.attend()
 	}
+	l.outbox.flush()
 	if knocked {
 		l.call(l.accept)
 	}

@@ -72,13 +72,30 @@ func (x *exchange) ask(u *upstream) {
 	u.x, x.site = x, u
 	x.c.deadline = l.now.Add(x.Room.Config.Origin.Timeout)
 	l.out = append(x.AppendRequest(l.out[:0], &x.c.siteName), x.body...)
-	if err := u.write(l.out); err != nil {
-		x.siteFailed(err)
-		return
+	l.outbox.send(x, l.out, x.MayRepeat(true)) // the site could close the connection meanwhile
+}
+
+// send writes the request to the site, or the next bytes of the answer to the client.
+func (x *exchange) send(p []byte) error {
+	if x.state != asking {
+		return x.write(p)
 	}
-	l.meter.Origin.Out.Add(int64(len(l.out)))
-	if x.Rec.Connecting == 0 && !x.Rec.Again {
-		x.Rec.Asked = l.now.Add(time.Since(l.now)) // what was before that is owr's own share
+	err := x.site.write(p)
+	if err == nil {
+		x.l.meter.Origin.Out.Add(int64(len(p)))
+	}
+	return err
+}
+
+// sent continues after send.
+func (x *exchange) sent(err error) {
+	switch {
+	case x.state != asking:
+		x.wrote(err)
+	case err != nil:
+		x.siteFailed(err)
+	case x.Rec.Connecting == 0 && !x.Rec.Again:
+		x.Rec.Asked = x.l.now.Add(time.Since(x.l.now)) // what was before that is owr's own share
 	}
 }
 
@@ -141,7 +158,7 @@ func (x *exchange) pull() {
 		return
 	}
 	x.freeSite()
-	x.wrote(x.write(out))
+	l.outbox.send(x, out, x.site == nil)
 }
 
 // frame returns loop.out, followed by what the client gets of the body in loop.piece[from:to]. rest
@@ -264,7 +281,7 @@ func (x *exchange) reply() {
 		l.out = append(l.out, a.Body...)
 	}
 	x.state, x.last = relaying, a.Closes
-	x.wrote(x.write(l.out))
+	l.outbox.send(x, l.out, true)
 }
 
 // write sends the next bytes of the answer.
