@@ -80,10 +80,15 @@ func (i *instance) quit(limit context.Context) {
 // drain ends the public listener once the requests under way have ended, or limit has.
 func (i *instance) drain(limit context.Context) error {
 	i.following.end()
+	return i.shutDown(limit, "public", i.proxy.Shutdown)
+}
+
+// shutDown ends a listener. A client that outlasts limit is no failure of the node.
+func (i *instance) shutDown(limit context.Context, listener string, end func(context.Context) error) error {
 	begun := time.Now()
-	err := i.proxy.Shutdown(limit)
+	err := end(limit)
 	if errors.Is(err, context.DeadlineExceeded) {
-		i.log.Warn("requests were cut off", "after", time.Since(begun).Round(time.Second).String())
+		i.log.Warn("requests were cut off", "listener", listener, "after", time.Since(begun).Round(time.Second).String())
 		return nil
 	}
 	return err
@@ -99,7 +104,7 @@ func (i *instance) close() error {
 		i.certs.close()
 	}
 	if i.admin != nil {
-		errs = append(errs, i.admin.Shutdown(limit))
+		errs = append(errs, i.shutDown(limit, "admin", i.admin.Shutdown))
 	}
 	if i.sampler != nil {
 		i.sampler.Close()
