@@ -281,7 +281,7 @@ func (g *amnesiaGuard) settleIn(ctx context.Context) {
 	begun, said := time.Now(), false
 	for {
 		// Join logs the reason for a node that is outside.
-		if !said && !n.membership.outside() && time.Since(begun) > staleContact {
+		if !said && g.from.Load() == 0 && !n.membership.outside() && time.Since(begun) > staleContact {
 			said = true
 			n.log.Warn("this node has lost its data and is still listed as a voter: remove the member, empty the directory, and start it again",
 				"dir", n.cfg.DataDir)

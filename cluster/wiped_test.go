@@ -2,6 +2,7 @@ package cluster_test
 
 import (
 	"fmt"
+	"log/slog"
 	"os"
 	"testing"
 	"time"
@@ -214,4 +215,20 @@ func TestWipedVoterThatJoinedDoesNotVote(t *testing.T) {
 	}
 	c.Stop(c.Leader())
 	c.WaitReady()
+}
+
+func TestASlowJoinIsNoLossOfData(t *testing.T) {
+	t.Parallel()
+	c := clustertest.Growing(t, clustertest.New(t, 1, limits(1))).StartAll()
+	joiner := c.Joiner(0, false)
+	var log lines
+	c.Configs[joiner].Logger = slog.New(slog.NewTextHandler(&log, nil))
+	c.Stop(0)
+	c.Start(joiner)
+	nobodyLeads(t, c, 2500*time.Millisecond)
+	c.Start(0)
+	c.WaitReady()
+	if log.holds("has lost its data") {
+		t.Error("a new node warns that it has lost its data")
+	}
 }
