@@ -186,6 +186,7 @@ func TestLargeBodiesTakeLittleMemory(t *testing.T) {
 	if r := w.mustAnswer("POST"); r.text != fmt.Sprint(size) {
 		t.Errorf("upload: the origin got %.200q bytes", r.text)
 	}
+	_ = w.SetDeadline(time.Now().Add(time.Minute))
 	w.send("%s", request("GET", "/", "", "Cookie: "+cookie))
 	r, err := http.ReadResponse(w.br, nil)
 	if err != nil {

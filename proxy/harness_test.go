@@ -401,6 +401,7 @@ func (w *wire) mustAnswer(method string) reply {
 	if err != nil {
 		w.t.Fatalf("no answer: %v", err)
 	}
+	_ = w.SetDeadline(time.Now().Add(patience)) // for the next one
 	return r
 }
 
