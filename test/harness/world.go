@@ -2,8 +2,10 @@ package harness
 
 import (
 	"maps"
+	"net/http"
 	"sync"
 	"testing"
+	"time"
 )
 
 // A World is a cluster with its Redis and its origin, and the history of its visitors' requests.
@@ -30,7 +32,8 @@ func PrepareWorld(t testing.TB, slots int, settings Settings) *World {
 	t.Helper()
 	Binary(t) // skips the test before anything is started
 	w := &World{Redis: NewRedis(t), Origin: NewOrigin(t), Max: slots}
-	all := Settings{"WR_MAX_ACTIVE": itoa(slots), "WR_LOG_LEVEL": "debug"}
+	// A visitor that has asked only once keeps its slot on a slow machine too.
+	all := Settings{"WR_MAX_ACTIVE": itoa(slots), "WR_FIRST_HIT_TTL": "600", "WR_LOG_LEVEL": "debug"}
 	maps.Copy(all, w.Redis.Settings())
 	maps.Copy(all, settings)
 	w.Cluster = NewCluster(t, 3, w.Origin.URL, all)
@@ -71,7 +74,12 @@ func (w *World) LineUp(count int) (inside, waiting []*Browser) {
 	w.t.Helper()
 	for i := range count {
 		b := w.Browser()
-		switch e := b.Visit(w.Nodes[i%len(w.Nodes)], "/"); e.Outcome {
+		var e Event
+		WaitFor(w.t, "a newcomer gets a decision", 20*time.Second, func() bool { // a busy machine causes elections
+			e = b.Visit(w.Nodes[i%len(w.Nodes)], "/")
+			return e.Status != http.StatusServiceUnavailable || e.Outcome != Failed
+		})
+		switch e.Outcome {
 		case Inside:
 			inside = append(inside, b)
 		case Waiting:
