@@ -170,6 +170,7 @@ func TestWipedVoterThatJoinedDoesNotVote(t *testing.T) {
 	c.Start(stale)
 	c.Start(wiped)
 	eventually(t, c.Nodes[first], "n1 n2 n3", "")
+	c.WaitReady() // a joiner that stops before that does not vote after its restart
 	sameTables(t, c)
 	c.Stop(stale)
 	leader := c.Leader()
